@@ -8,7 +8,7 @@ from gitops_ctl.cni.model import Action, Mode, Operation
 from gitops_ctl.cni.worker.cilium import see_cilium
 from gitops_ctl.cni.worker.machine import Look
 from gitops_ctl.cni.worker.target import TargetLook
-from gitops_ctl.cni.worker.wanted import VERSION, Question, operation_machine
+from gitops_ctl.cni.worker.wanted import VERSION, Question, operation_machine, with_contract
 from gitops_ctl.core.conditions import cut
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 
@@ -27,6 +27,7 @@ def observed_tree(
     """`status.observed`; `request` is the question that all the looks answer, empty for none."""
     rendered = [look.rendered for look in looks if look.rendered is not None]
     known = next((item for item in rendered if item), rendered[0] if rendered else None)
+    question = with_contract(question, looks)
     return Observed(
         at=at,
         request=request or None,

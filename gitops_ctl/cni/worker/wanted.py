@@ -4,7 +4,8 @@ The executor judges hashes and paths from an observation; for a request with exa
 """
 
 from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from typing import Final, Literal
 
 from gitops_ctl.api.talos_cluster import DEFAULT_PROXY_IMAGE
@@ -80,18 +81,26 @@ def machine_observation(look: Look, *, at: str) -> MachineObservation | None:
     configuration = look.configuration
     if configuration is None or look.identity is None:
         return None
-    try:
-        pending = pending_paths(configuration.active, configuration.base, version=look.identity.version)
-    except GitopsError:
-        pending = ()
+    pending: tuple[PendingPath, ...] = ()
+    if configuration.supplied:
+        with suppress(GitopsError):
+            pending = pending_paths(configuration.active, configuration.base, version=look.identity.version)
     return MachineObservation(
         at=at,
         version=cut(look.identity.version, limit=VERSION),
         type=look.identity.machine_type,
         hash=configuration.hash_active,
         kube_proxy=_word(configuration.part),
-        pending=_shown(pending) if configuration.supplied else (),
+        pending=_shown(pending),
     )
+
+
+def with_contract(question: Question, looks: Iterable[Look]) -> Question:
+    """The question with the form that `looks` say, so that it is found once for all machines; as it is when they say none."""
+    try:
+        return replace(question, contract=contract_for(question, looks))
+    except GitopsError:
+        return question
 
 
 def operation_machine(
