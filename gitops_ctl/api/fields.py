@@ -28,6 +28,7 @@ FilePath = Annotated[str, Field(min_length=1, max_length=4096, pattern=patterns.
 ObjectName = Annotated[str, Field(min_length=1, max_length=640)]
 """`<Kind>.<group>/<namespace>/<name>` of an object; without the namespace for cluster-scoped ones."""
 
+Uid = Annotated[str, Field(min_length=1, max_length=64, pattern=patterns.UID)]
 ShortText = Annotated[str, Field(max_length=256)]
 LongText = Annotated[str, Field(max_length=1000)]
 Count = Annotated[int, Field(ge=0, le=2**31 - 1)]

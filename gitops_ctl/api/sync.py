@@ -25,12 +25,13 @@ from gitops_ctl.api.fields import (
     SyncInterval,
     Timeout,
     Timestamp,
+    Uid,
 )
 from gitops_ctl.api.kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.model import Model, rule
 
 SHOWN = 50
-"""Held and drifted objects that a status lists; the counts tell how many there are."""
+"""Held, drifted and recreated objects that a status lists; the counts tell how many there are."""
 
 Expression = Annotated[str, Field(min_length=1, max_length=1024)]
 
@@ -180,6 +181,17 @@ class LastPrune(Model):
     """Commit that introduced the consent, when one was needed."""
 
 
+class RecreatedObject(Model):
+    """An object that was deleted and made again under a signed consent, which is spent with it."""
+
+    object: ObjectName
+    uid: Uid
+    """UID of the object that went, as the annotation recreate names it."""
+    consent_commit: CommitId
+    """Commit that introduced the consent."""
+    at: Timestamp
+
+
 class SyncStatus(Model):
     """What was tried, what is in the cluster, and what waits."""
 
@@ -195,6 +207,8 @@ class SyncStatus(Model):
     drift: Annotated[tuple[DriftedObject, ...], Field(max_length=SHOWN)] = ()
     """The first fifty; `counts.drifted` is the number."""
     last_prune: LastPrune | None = None
+    recreated: Annotated[tuple[RecreatedObject, ...], Field(max_length=SHOWN)] = ()
+    """The last fifty, the newest first."""
     conditions: Conditions = ()
 
 

@@ -18,11 +18,12 @@ from gitops_ctl.api.fields import (
     ObjectMeta,
     SecretRef,
     Timestamp,
+    Uid,
 )
 from gitops_ctl.api.kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.model import Model, rule
 from gitops_ctl.api.names import ICHOR_GROUP
-from gitops_ctl.api.talos_fields import Contract, LiveMode, Message, Mode, ObjectIdText, Reason, Uid
+from gitops_ctl.api.talos_fields import Contract, LiveMode, Message, Mode, ObjectIdText, Reason
 
 Shape = Literal["auto", "A", "B", "C", "D", "E", "F", "G", "H", "I", "J"]
 DEFAULT_PROXY_IMAGE = "registry.k8s.io/kube-proxy:v{version}"

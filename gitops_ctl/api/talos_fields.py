@@ -27,7 +27,6 @@ ObjectIdText = Annotated[str, Field(min_length=40, max_length=64, pattern=patter
 ConfigPath = Annotated[str, Field(min_length=1, max_length=512)]
 """Place in a machine configuration: `<kind of the document>` or a dotted path; never a value."""
 
-Uid = Annotated[str, Field(min_length=1, max_length=64, pattern=patterns.UID)]
 Version = Annotated[str, Field(max_length=128)]
 StepName = Annotated[str, Field(min_length=3, max_length=64, pattern=patterns.STEP)]
 RequestId = Annotated[str, Field(min_length=3, max_length=340, pattern=patterns.REQUEST_ID)]
@@ -85,6 +84,5 @@ __all__ = [
     "Role",
     "ShortText",
     "StepName",
-    "Uid",
     "Version",
 ]

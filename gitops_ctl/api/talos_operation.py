@@ -8,7 +8,7 @@ from typing import Annotated, ClassVar, Final, Literal
 from pydantic import Field
 
 from gitops_ctl.api import patterns
-from gitops_ctl.api.fields import FIXED, Conditions, Count, DnsName, Generation, Keyed, ObjectMeta, Timestamp
+from gitops_ctl.api.fields import FIXED, Conditions, Count, DnsName, Generation, Keyed, ObjectMeta, Timestamp, Uid
 from gitops_ctl.api.kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.model import Model
 from gitops_ctl.api.names import ICHOR_GROUP
@@ -23,7 +23,6 @@ from gitops_ctl.api.talos_fields import (
     Role,
     ShortText,
     StepName,
-    Uid,
 )
 from gitops_ctl.api.talos_observed import Observed
 

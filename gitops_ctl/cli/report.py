@@ -125,6 +125,7 @@ def _sync(tree: JsonObject) -> JsonObject:
         "suspend": spec.get("suspend", False),
         "counts": object_at(status, "counts"),
         "lastPrune": object_at(status, "lastPrune"),
+        "recreated": objects_at(status, "recreated"),
     }
 
 
@@ -194,7 +195,8 @@ def _sync_section(item: JsonObject) -> str:
     }
     held = _titled("Held objects", ("object", "reason", "message", "file", "line", "since"), objects_at(item, "held"))
     drift = _titled("Drift", ("object", "change", "manager", "pointers", "since"), objects_at(item, "drift"))
-    return _section(item, facts, held + drift)
+    recreated = _titled("Recreated objects", ("object", "uid", "consentCommit", "at"), objects_at(item, "recreated"))
+    return _section(item, facts, held + drift + recreated)
 
 
 def _scheduling(items: Sequence[JsonObject]) -> str:

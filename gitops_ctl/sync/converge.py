@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_RECREATE
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -26,6 +27,7 @@ from gitops_ctl.sync.model import (
     Health,
     HealthStatus,
     Held,
+    Recreated,
     Seen,
     Unseen,
     Why,
@@ -65,6 +67,7 @@ class Pass:
     held: dict[ObjectId, Held] = field(default_factory=dict)
     entries: dict[ObjectId, Entry] = field(default_factory=dict)
     applied: list[Applied] = field(default_factory=list)
+    recreated: list[Recreated] = field(default_factory=list)
     interrupted: bool = False
 
     @property
@@ -185,12 +188,21 @@ def _note(run: Pass, item: Applied) -> None:
     else:
         memory.read[item.id] = item.view
     memory.before[item.id] = desired
+    _note_recreation(run, item, uid=item.view.uid)
     run.entries[item.id] = Entry(
         item.id, desired.gvk.version, item.view.uid, desired.digest, item.view.digest, desired.file, desired.keep
     )
     if item.action.why in REPAIRS:
         manager = ", ".join(item.took_from)
         memory.heats[item.id] = repaired(memory.heats.get(item.id), manager=manager, now_s=run.now_s)
+
+
+def _note_recreation(run: Pass, item: Applied, *, uid: str) -> None:
+    """An object that took long to go, or was deleted just before a kill, is made again by a later pass as a missing one."""
+    entry, consent = run.entries.get(item.id), item.action.desired.consents.get(ANNOTATION_RECREATE)
+    gone = item.recreated or (entry.uid if entry is not None and entry.uid != uid else "")
+    if consent is not None and gone and gone == consent.value:
+        run.recreated.append(Recreated(item.id, gone, consent.commit))
 
 
 def _narrow(run: Pass, applies: Sequence[Apply]) -> None:

@@ -3,8 +3,11 @@
 Neither the source nor a healthy unit is needed (R09).  The guards hold here as for every prune.
 """
 
+from collections.abc import Iterable
+
 from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -20,6 +23,11 @@ from gitops_ctl.sync.world import World
 AGAIN_S = 10.0
 """How soon a removal that waits looks again by itself."""
 
+SUSPENDED = (
+    "it is deleted with deletionPolicy Delete, and spec.suspend is true: nothing is removed; "
+    "resume it to remove its objects, or set deletionPolicy to Orphan to keep them"
+)
+
 
 async def finalize(
     world: World, sync: Sync, memory: Memory, *, tree: JsonObject
@@ -32,6 +40,8 @@ async def finalize(
     memory.done = ()
     if not memory.entries:
         return None, None
+    if sync.spec.suspend and sync.spec.deletion_policy == "Delete":
+        return await _while_suspended(world, memory, tree=tree)
     cluster = await world.clusters.of(sync)
     await cluster.need(memory.key, {entry.gvk for entry in memory.entries.values()})
     remover = Remover(cluster, account_of(sync), world.require)
@@ -47,9 +57,7 @@ async def finalize(
         await _keep_only(memory, set(memory.entries) - set(pruned.dropped), world)
         if _may_never_go(pruned) and await memory.store.is_closing():
             # The rights to delete them went with the namespace and cannot come back: the Sync would hold it for ever.
-            left = listed(sorted(map(str, pruned.failed)))
-            text = f"left as they are, because the rights to delete them went with the namespace: {left}"
-            world.emit(tree, "Warning", "ObjectsLeft", text)
+            _tell_left(world, tree, pruned.failed, why="the rights to delete them went with the namespace")
             return None, None
     if not memory.entries:
         return None, None
@@ -65,6 +73,19 @@ async def finalize(
         shards=memory.shards,
     )
     return outcome, AGAIN_S
+
+
+async def _while_suspended(world: World, memory: Memory, *, tree: JsonObject) -> tuple[Outcome | None, float | None]:
+    """A suspended unit removes nothing; in a namespace that goes it may not hold the namespace back either."""
+    if memory.store is not None and await memory.store.is_closing():
+        _tell_left(world, tree, memory.entries, why="spec.suspend is true and the namespace goes")
+        return None, None
+    return Outcome(problem=(ErrorCode.SUSPENDED, SUSPENDED), endless=True), AGAIN_S
+
+
+def _tell_left(world: World, tree: JsonObject, left: Iterable[ObjectId], *, why: str) -> None:
+    names = listed(sorted(map(str, left)))
+    world.emit(tree, "Warning", "ObjectsLeft", f"left as they are, because {why}: {names}")
 
 
 def _may_never_go(pruned: Pruned) -> bool:

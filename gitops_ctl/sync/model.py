@@ -313,6 +313,15 @@ class Apply:
         return self.desired.id
 
 
+@dataclass(frozen=True, slots=True, order=True)
+class Recreated:
+    """An object that was deleted and made again; `uid` is that of the one that went, `commit` that of the consent."""
+
+    id: ObjectId
+    uid: str
+    commit: str
+
+
 @dataclass(frozen=True, slots=True)
 class Applied:
     """What one apply led to: a view, a reason to hold the object, or neither (nothing of ours is on it).

@@ -7,7 +7,7 @@ import math
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, ANNOTATION_RECREATE
+from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.api.watched import request_of
 from gitops_ctl.core.codes import ErrorCode
@@ -413,6 +413,7 @@ def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[
         prune_blocked=pruned.blocked,
         prune_failed=pruned.failed,
         pruned=pruned.report,
+        recreated=sorted(run.recreated),
         checked=health.checked,
         waiting=health.waiting,
         failed=health.failed,
@@ -436,13 +437,9 @@ def _tell(job: _Work, run: Pass, pruned: Pruned) -> None:
     if taken:
         text = listed([f"{item} from {', '.join(managers)}" for item, managers in taken])
         world.emit(tree, "Warning", "Drifted", f"took back fields of {text}, as declared at {commit}")
-    anew = sorted(
-        (item.id, item.recreated, item.action.desired.consents[ANNOTATION_RECREATE])
-        for item in run.applied
-        if item.recreated
-    )
-    if anew:
-        text = listed([f"{item} (uid {uid}), with the consent of {consent.commit}" for item, uid, consent in anew])
+    if run.recreated:
+        anew = sorted(run.recreated)
+        text = listed([f"{item.id} (uid {item.uid}), with the consent of {item.commit}" for item in anew])
         world.emit(tree, "Normal", "Recreated", f"deleted and made again, as declared at {commit}: {text}")
     if pruned.report is not None:
         by = f", with the consent of {pruned.report.consent_commit}" if pruned.report.consent_commit else ""

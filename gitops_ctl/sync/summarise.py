@@ -16,7 +16,7 @@ from gitops_ctl.core.conditions import Condition, cut, listed, merge_conditions
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at, text_at
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.sync.model import Held
+from gitops_ctl.sync.model import Held, Recreated
 
 SUCCEEDED: Final = "Succeeded"
 PROGRESSING: Final = "Progressing"
@@ -87,6 +87,7 @@ class Outcome:
     prune_blocked: str = ""
     prune_failed: Mapping[ObjectId, str] = field(default_factory=dict)
     pruned: PruneReport | None = None
+    recreated: Sequence[Recreated] = ()
     checked: bool = False
     waiting: Mapping[ObjectId, str] = field(default_factory=dict)
     failed: Mapping[ObjectId, str] = field(default_factory=dict)
@@ -115,7 +116,7 @@ def status_of(outcome: Outcome, *, name: str, previous: JsonObject, generation: 
     _take_over(
         status, previous, ("lastAttemptedRevision", "lastAppliedRevision", "lastHandledReconcileAt", "lastPrune")
     )
-    _take_over(status, previous, ("counts", "inventory", "held", "drift"))
+    _take_over(status, previous, ("counts", "inventory", "held", "drift", "recreated"))
     if outcome.requested:
         status["lastHandledReconcileAt"] = outcome.requested
     if outcome.revision:
@@ -158,7 +159,14 @@ def _details(outcome: Outcome, *, name: str, previous: JsonObject, now: datetime
         if outcome.pruned.consent_commit:
             report["consentCommit"] = outcome.pruned.consent_commit
         details["lastPrune"] = report
+    if outcome.recreated:
+        anew = [_recreated_tree(item, now) for item in outcome.recreated]
+        details["recreated"] = [*anew, *objects_at(previous, "recreated")][:SHOWN]
     return details
+
+
+def _recreated_tree(item: Recreated, now: datetime) -> JsonObject:
+    return {"object": str(item.id), "uid": item.uid, "consentCommit": item.commit, "at": to_rfc3339(now)}
 
 
 def _held_tree(item: Held, previous: JsonObject, now: datetime) -> JsonObject:

@@ -451,6 +451,40 @@ spec:
                 - count
                 - at
                 type: object
+              recreated:
+                description: The last fifty, the newest first.
+                items:
+                  description: An object that was deleted and made again under a signed consent, which is spent with it.
+                  properties:
+                    object:
+                      maxLength: 640
+                      minLength: 1
+                      type: string
+                    uid:
+                      description: UID of the object that went, as the annotation recreate names it.
+                      maxLength: 64
+                      minLength: 1
+                      pattern: ^[-0-9a-zA-Z]+$
+                      type: string
+                    consentCommit:
+                      description: Commit that introduced the consent.
+                      maxLength: 40
+                      minLength: 40
+                      pattern: ^[0-9a-f]{40}$
+                      type: string
+                    at:
+                      format: date-time
+                      maxLength: 35
+                      pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                      type: string
+                  required:
+                  - object
+                  - uid
+                  - consentCommit
+                  - at
+                  type: object
+                maxItems: 50
+                type: array
               conditions:
                 items:
                   description: One condition in the kstatus convention.

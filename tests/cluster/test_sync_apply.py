@@ -192,6 +192,12 @@ async def test_S07_an_immutable_field_holds_its_object_until_a_person_consents(s
     (told,) = [note for _, reason, note in site.events if reason == "Recreated"]
     consent = found["metadata"]["annotations"]["gitops-ctl.dev/introduced-commit"].removeprefix("consent=")
     assert f"(uid {uid}), with the consent of {consent}" in told
+    (spent,) = (await site.status())["recreated"]
+    assert (spent["object"], spent["uid"], spent["consentCommit"]) == (
+        f"ConfigMap/{site.namespace}/fixed",
+        uid,
+        consent,
+    )
     site.push({"fixed.yaml": immutable(site, "3", recreate=uid)})
     await site.until_held("RecreateRequired")
 
@@ -220,6 +226,8 @@ async def test_H01_a_newer_commit_does_not_wait_for_the_finalizer_of_an_object_t
     await until(is_newer, what="the newer commit is applied beside it")
     await site.admin.patch_merge(path, {"metadata": {"finalizers": None}}, manager=EDITOR)
     await site.until_ready()
+    (spent,) = (await site.status())["recreated"]
+    assert spent["uid"] == uid
 
 
 async def test_S07_other_parameters_of_a_storage_class_hold_it_alone(site: Bench) -> None:

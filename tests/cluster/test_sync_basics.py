@@ -278,6 +278,41 @@ async def test_R09_deleting_a_unit_follows_its_policy_also_with_a_broken_source(
         assert found["data"] == {"key": "1"}
 
 
+async def suspended_and_deleted(site: Bench) -> None:
+    site.push(site.config_maps(2))
+    everything = {"enabled": True, "allowEmpty": True, "maxPercent": 100}
+    await site.sync(deletionPolicy="Delete", prune=everything)
+    await site.until_ready()
+    await site.admin.patch_merge(site.sync_path(), {"spec": {"suspend": True}}, manager=EDITOR)
+    await site.until_reason("Suspended")
+    await site.admin.delete(site.sync_path())
+    await site.until_reason("Suspended", kind="Stalled")
+
+
+async def test_a_suspended_unit_that_is_deleted_removes_nothing_until_it_is_resumed(site: Bench) -> None:
+    await suspended_and_deleted(site)
+    assert "resume it to remove its objects" in (await site.condition())["message"]
+    assert await site.get("configmaps", "n0000") is not None
+    await site.admin.patch_merge(site.sync_path(), {"spec": {"suspend": False}}, manager=EDITOR)
+
+    async def gone() -> bool:
+        return await site.admin.find(site.sync_path()) is None
+
+    await until(gone, what="the Sync is gone")
+    assert await site.get("configmaps", "n0000") is None
+
+
+async def test_a_suspended_unit_that_is_deleted_does_not_hold_its_namespace_back(site: Bench) -> None:
+    await suspended_and_deleted(site)
+    await site.admin.delete(f"/api/v1/namespaces/{site.namespace}")
+
+    async def gone() -> bool:
+        return await site.admin.find(site.sync_path()) is None
+
+    await until(gone, what="the Sync is gone")
+    assert any("spec.suspend is true" in note for _, reason, note in site.events if reason == "ObjectsLeft")
+
+
 @pytest.mark.parametrize("policy", ["Orphan", "Delete"])
 async def test_a_namespace_that_is_deleted_with_the_rights_in_it_does_not_wait(site: Bench, policy: str) -> None:
     site.push(site.config_maps(2))

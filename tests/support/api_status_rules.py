@@ -14,6 +14,9 @@ def _sync_status(name: str, good: dict[str, Any], bad: dict[str, Any], told: str
     return Case(f"Sync status {name}", with_status(a_sync(), **good), with_status(a_sync(), **bad), told)
 
 
+RECREATED = {"object": "ConfigMap/a/b", "uid": "u-1", "consentCommit": COMMIT, "at": MOMENT}
+
+
 def _accepted(**members: Any) -> dict[str, Any]:
     least = {
         "revision": COMMIT,
@@ -154,4 +157,6 @@ STATUS_CASES = (
         {"lastPrune": {"digest": DIGEST, "count": 1}},
         "Required",
     ),
+    _sync_status("recreated", {"recreated": [RECREATED]}, {"recreated": [{**RECREATED, "uid": ""}]}, "should match"),
+    _sync_status("recreated most", {"recreated": [RECREATED] * 50}, {"recreated": [RECREATED] * 51}, "at most 50"),
 )

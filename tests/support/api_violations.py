@@ -164,6 +164,7 @@ def _sync_status() -> dict[str, Any]:
         "held": [{**held, "since": MOMENT}],
         "drift": [{**drift, "since": MOMENT}],
         "lastPrune": {"digest": DIGEST, "count": 1, "at": MOMENT, "consentCommit": COMMIT},
+        "recreated": [{"object": "ConfigMap/a/b", "uid": "u-1", "consentCommit": COMMIT, "at": MOMENT}],
         "conditions": [a_condition()],
     }
 
