@@ -43,7 +43,7 @@ def target_unmet(
         waits: why the whole wave waits; "" when it does not.
     """
     leaf = seen.leaf_of(campaign, target)
-    if leaf is not None:
+    if leaf is not None and not leaf.awaits_rearm:
         return _of_leaf(seen, campaign, target, leaf, standing)
     if standing is not None and standing.phase in {TargetPhase.CANCELLED, TargetPhase.FAILED}:
         return Unmet(standing.reason or standing.phase.value, standing.message or "nothing of it ever began")

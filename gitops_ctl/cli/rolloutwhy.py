@@ -21,6 +21,7 @@ from gitops_ctl.rollout.epochs import Begin, Fence, Publish, decide_epoch
 from gitops_ctl.rollout.fenceup import standing_fence
 from gitops_ctl.rollout.progress import TargetPhase, standings_of
 from gitops_ctl.rollout.targets import Target
+from gitops_ctl.rollout.targetsteps import REARM_BLOCKED
 
 _STOPS: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
 _NEW: Final = "make a new rollout with the devices that are left"
@@ -236,7 +237,8 @@ _RANK: Final = {name: place for place, name in enumerate(("Blocked", "Soaking", 
 
 def _targets(seen: Seen, campaign: CampaignState) -> Iterator[TargetWhy]:
     standings = standings_of(seen.rollout)
-    stopping = next((one.device_name for one in standings.values() if one.phase in _STOPS and one.leaf_name), "")
+    admitted = [one for one in standings.values() if one.leaf_name and one.reason != REARM_BLOCKED]
+    stopping = next((one.device_name for one in admitted if one.phase in _STOPS), "")
     waits = _waits_for_canaries(campaign, {uid: one.phase for uid, one in standings.items()})
     for target in campaign.targets:
         standing = standings.get(target.device_uid)

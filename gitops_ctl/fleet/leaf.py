@@ -238,6 +238,12 @@ class Leaf:
         state = self.admission.state if self.admission is not None else ""
         return state in {"Revoked", "Settled"} and not self.claims and self.install_commit is None
 
+    @property
+    def awaits_rearm(self) -> bool:
+        """Whether the end of a policy epoch stopped it before its first claim, so that a later epoch may admit it anew (7.5)."""
+        by_epoch = self.admission is not None and self.admission.revocation_reason == "PolicyEpochTransition"
+        return by_epoch and self.is_given_up and not (self.is_terminal or self.deleting or self.recovery)
+
     def claim(self, stage: str) -> Claim | None:
         """The claim of that stage."""
         return next((found for found in self.claims if found.stage == stage), None)

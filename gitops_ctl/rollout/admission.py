@@ -13,7 +13,7 @@ from gitops_ctl.fleet.leaf import Leaf, leaf_of
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.kube.answers import AlreadyExists
 from gitops_ctl.rollout.campaignstate import CampaignState
-from gitops_ctl.rollout.epochs import EPOCH_TRANSITION
+from gitops_ctl.rollout.epochs import may_rearm
 from gitops_ctl.rollout.fence import Revocation, fence
 from gitops_ctl.rollout.leafplan import (
     NETWORK_MEMBERS,
@@ -214,23 +214,10 @@ async def put_before_worker(ports: Ports, plan: LeafPlan, leaf_uid: str, which: 
 
 def _admitted_before(leaf: Leaf, which: Acquisition) -> Refusal | None:
     """None for a leaf without an admission, with that of this acquisition, or that comes back in a new epoch."""
-    if leaf.admission is None or (_is_live(leaf) and acquisition_from(leaf) == which) or is_rearmed_by(leaf, which):
+    is_this = _is_live(leaf) and acquisition_from(leaf) == which
+    if leaf.admission is None or is_this or may_rearm(leaf, epoch=which.policy_epoch):
         return None
     return Refusal(Reason.CHILD_CONFLICT, f"leaf {leaf.name} was admitted before: {leaf.admission.state}")
-
-
-def is_rearmed_by(leaf: Leaf, which: Acquisition) -> bool:
-    """Whether the leaf comes back with a new acquisition: revoked by the end of an earlier epoch, and nothing claimed."""
-    admission = leaf.admission
-    return (
-        admission is not None
-        and admission.state == "Revoked"
-        and admission.revocation_reason == EPOCH_TRANSITION
-        and admission.policy_epoch < which.policy_epoch
-        and not leaf.claims
-        and not leaf.is_terminal
-        and leaf.recovery is None
-    )
 
 
 async def _put(ports: Ports, plan: LeafPlan, tree: JsonObject, which: Acquisition) -> None:

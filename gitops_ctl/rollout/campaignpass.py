@@ -47,7 +47,7 @@ from gitops_ctl.rollout.progress import (
 from gitops_ctl.rollout.recovery import recovered
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.targets import Target
-from gitops_ctl.rollout.targetsteps import Stepped, Steps, rearmed_leaf
+from gitops_ctl.rollout.targetsteps import REARM_BLOCKED, Stepped, Steps
 from gitops_ctl.rollout.validation import sources_stand
 
 _NOTHING: Final[Mapping[str, Stepped]] = MappingProxyType({})
@@ -321,9 +321,10 @@ class CampaignPass:
         if stopping is None:
             for target in self._open_targets(found):
                 answer = await admit(self._ports, self._campaign, target, activation=self._run.activation(target))
+                leaf = self._leaves.get(self._run.leaf_name(target))
                 if not isinstance(answer, Refusal):
-                    standing = self._plain(target, TargetPhase.ADMITTED, "ReservationGranted")
-                    found[target.device_uid] = Stepped(standing)
+                    word = "ReservationGranted" if leaf is None else "PolicyEpochRearmed"
+                    found[target.device_uid] = Stepped(self._plain(target, TargetPhase.ADMITTED, word, leaf=leaf))
                     admitted = True
                     break
                 if answer.reason in {Reason.SOURCE_CHANGED, Reason.CHILD_CONFLICT}:
@@ -331,8 +332,8 @@ class CampaignPass:
                 if not answer.blocks_target:
                     ends, why = answer.message, str(answer.reason)
                     break
-                blocked = self._plain(target, TargetPhase.BLOCKED, answer.target_reason, answer.message)
-                found[target.device_uid] = Stepped(blocked)
+                word = answer.target_reason if leaf is None else REARM_BLOCKED
+                found[target.device_uid] = Stepped(self._plain(target, TargetPhase.BLOCKED, word, answer.message, leaf))
         runs = any(one.standing.phase in _MOVES for one in found.values())
         soaks = any(one.standing.phase is TargetPhase.SOAKING for one in found.values())
         phase = Phase.SOAKING if soaks and not runs and not admitted else Phase.EXECUTING
@@ -344,15 +345,10 @@ class CampaignPass:
         )
 
     def _open_targets(self, found: Mapping[str, Stepped]) -> Sequence[Target]:
-        """Targets without a leaf; of the second wave only once every canary is settled."""
-        canaries = [target for target in self._campaign.targets if target.wave == 0]
-        done = all(
-            target.device_uid in found and found[target.device_uid].standing.phase is TargetPhase.SUCCEEDED
-            for target in canaries
-        )
-        return [
-            target for target in self._campaign.targets if target.device_uid not in found and (target.wave == 0 or done)
-        ]
+        """Targets that wait for an admission; of the second wave only once every canary is settled."""
+        both = list(zip(self._campaign.targets, self._with(found), strict=True))
+        done = all(one.phase is TargetPhase.SUCCEEDED for target, one in both if target.wave == 0)
+        return [target for target, one in both if one.phase is TargetPhase.WAITING and (target.wave == 0 or done)]
 
     async def _failed(self, failed: Leaf) -> Passed:
         """The fence comes before anything else of the pass: after a failure nothing is granted, and nothing comes back."""
@@ -377,8 +373,7 @@ class CampaignPass:
     # ---- what it comes to ----
 
     def _steps(self, *, begins: bool = True) -> Steps:
-        rearmed = rearmed_leaf(self._campaign, self._leaves, self._run) if begins else ""
-        return Steps(self._ports, self._campaign, self._account, self._leaves, self._before, rearmed, self._run, begins)
+        return Steps(self._ports, self._campaign, self._account, self._before, self._run, begins)
 
     async def _read_leaves(self) -> Mapping[str, Leaf]:
         listed = await self._ports.client.list_all(
@@ -387,10 +382,11 @@ class CampaignPass:
         return {leaf.name: leaf for leaf in map(leaf_of, listed.items)}
 
     def _account_of(self, service_account: str) -> str:
-        """The network worker's account: the policy's, which is part of its structure, or that of any leaf."""
-        if service_account:
-            return account_of(self._campaign.namespace, service_account)
-        return next((leaf.binding.network_worker_username for leaf in self._leaves.values()), "")
+        """The network worker's account: the one that the leaves are bound to, also when the policy names another by now."""
+        for target in self._campaign.targets:
+            if target.child_name in self._leaves:
+                return self._leaves[target.child_name].binding.network_worker_username
+        return account_of(self._campaign.namespace, service_account) if service_account else ""
 
     def _plain(
         self, target: Target, phase: TargetPhase, reason: str = "", message: str = "", leaf: Leaf | None = None
@@ -408,11 +404,12 @@ class CampaignPass:
 
     def _with(self, found: Mapping[str, Stepped], *, waits: str = "", reason: str = "") -> list[TargetStanding]:
         """The targets of this pass; those that nobody looked at wait."""
+        stood = [
+            found[one.device_uid].standing if one.device_uid in found else self._plain(one, TargetPhase.WAITING)
+            for one in self._campaign.targets
+        ]
         return [
-            found[target.device_uid].standing
-            if target.device_uid in found
-            else self._plain(target, TargetPhase.WAITING, reason, waits)
-            for target in self._campaign.targets
+            replace(one, reason=reason, message=waits) if one.phase is TargetPhase.WAITING else one for one in stood
         ]
 
     def _paused(

@@ -5,15 +5,13 @@ What cannot be compared number by number ends the campaign's admissions until so
 """
 
 import enum
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.rollout.planned import MOST_TARGETS
 from gitops_ctl.rollout.snapshot import PolicyRecord, PolicySnapshot, SnapshotDomain, snapshot_of
-
-EPOCH_TRANSITION = "PolicyEpochTransition"
 
 
 class FenceReason(enum.StrEnum):
@@ -198,27 +196,6 @@ def _pending(transition: Epoch, effective: Epoch, frozen: PolicySnapshot) -> Dec
     return Publish(transition)
 
 
-def next_to_rearm(leaf_names: Iterable[str], leaves: Mapping[str, Leaf], *, epoch: int) -> Leaf | None:
-    """The one leaf that this pass brings back to Pending, in plan order; None when there is none.
-
-    Only leaves that an earlier epoch's end revoked, and that claimed nothing, come back.
-    """
-    for name in leaf_names:
-        leaf = leaves.get(name)
-        if leaf is not None and _waits_for_rearm(leaf, epoch):
-            return leaf
-    return None
-
-
-def _waits_for_rearm(leaf: Leaf, epoch: int) -> bool:
-    admission = leaf.admission
-    return (
-        admission is not None
-        and admission.state == "Revoked"
-        and admission.revocation_reason == EPOCH_TRANSITION
-        and admission.policy_epoch < epoch
-        and not leaf.claims
-        and not leaf.is_terminal
-        and not leaf.deleting
-        and leaf.recovery is None
-    )
+def may_rearm(leaf: Leaf, *, epoch: int) -> bool:
+    """Whether a leaf may come back to Pending in this epoch: the end of an earlier one revoked it, and it claimed nothing."""
+    return leaf.awaits_rearm and leaf.admission is not None and leaf.admission.policy_epoch < epoch

@@ -12,7 +12,7 @@ from gitops_ctl.rollout.activationrun import PREPARATION, Run
 from gitops_ctl.rollout.admission import admit
 from gitops_ctl.rollout.bindings import renew_binding
 from gitops_ctl.rollout.campaignstate import CampaignState
-from gitops_ctl.rollout.epochs import next_to_rearm
+from gitops_ctl.rollout.epochs import may_rearm
 from gitops_ctl.rollout.grant import grant, renew_authority
 from gitops_ctl.rollout.leafplan import LeafPlan
 from gitops_ctl.rollout.ports import Ports
@@ -23,6 +23,7 @@ from gitops_ctl.rollout.settlement import Open, Soaking, settle_target
 from gitops_ctl.rollout.targets import Target
 
 HEALTH_GATE: Final = "PostMutationHealthGate"
+REARM_BLOCKED: Final = "PolicyEpochRearmBlocked"
 TRANSFER_INTERRUPTED: Final = "TransferInterrupted"
 _NOT_BEGUN: Final = frozenset({TargetPhase.ADMITTED, TargetPhase.BLOCKED})
 ENDS_PASS: Final = frozenset(
@@ -50,19 +51,15 @@ class Steps:
     """The steps of one pass.
 
     Attributes:
-        leaves: of this run by name.
         before: targets as the status has them, by UID of the device.
-        rearmed: name of the leaf that this pass brings back; "" for none.
         run: which leaves the targets have.
-        begins: whether a leaf may be admitted, granted or brought back; without it, what was accepted is only looked after.
+        begins: whether a leaf may be admitted or granted; without it, what was accepted is only looked after.
     """
 
     ports: Ports
     campaign: CampaignState
     account: str
-    leaves: Mapping[str, Leaf]
     before: Mapping[str, TargetStanding]
-    rearmed: str
     run: Run = PREPARATION
     begins: bool = True
 
@@ -78,12 +75,14 @@ class Steps:
         await renew_binding(self.ports, leaf)
         if leaf.is_terminal:
             return await self._settle(target, leaf)
-        if state in {"", "Pending"} or leaf.name == self.rearmed:
+        if state in {"", "Pending"}:
             return await self._grant(target, leaf) if self.begins else self._waiting(target, leaf)
         if state == "Granted":
             return await self._running(target, leaf)
         reason = leaf.admission.revocation_reason if leaf.admission is not None else ""
-        return Stepped(self._standing(target, leaf, TargetPhase.BLOCKED, reason))
+        # What comes back waits for its turn like a target without a leaf: for canaries, their pause and soaks.
+        waits = may_rearm(leaf, epoch=self.campaign.effective.number)
+        return Stepped(self._standing(target, leaf, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason))
 
     async def _running(self, target: Target, leaf: Leaf) -> Stepped:
         await renew_authority(self.ports, self.campaign, target, leaf_name=leaf.name)
@@ -109,13 +108,11 @@ class Steps:
 
     async def _grant(self, target: Target, leaf: Leaf) -> Stepped:
         """Bring a leaf before its worker, if it is not yet, and grant it once the worker has agreed."""
-        if leaf.admission is None or leaf.admission.state != "Pending":
+        if leaf.admission is None:
             answer = await admit(self.ports, self.campaign, target, activation=self.run.activation(target))
-            word = "AdmissionBindingRecovered" if leaf.admission is None else "PolicyEpochRearmed"
             if isinstance(answer, Refusal):
-                refused = "PolicyEpochRearmBlocked" if leaf.admission is not None else answer.target_reason
-                return self._refused(target, leaf, TargetPhase.BLOCKED, refused, answer)
-            return Stepped(self._standing(target, leaf, TargetPhase.ADMITTED, word))
+                return self._refused(target, leaf, TargetPhase.BLOCKED, answer.target_reason, answer)
+            return Stepped(self._standing(target, leaf, TargetPhase.ADMITTED, "AdmissionBindingRecovered"))
         activation = self.run.activation(target)
         granted = await grant(self.ports, self.campaign, target, leaf_name=leaf.name, activation=activation)
         if isinstance(granted, Refusal):
@@ -186,10 +183,3 @@ class Steps:
         self, target: Target, leaf: Leaf, phase: TargetPhase, reason: str, message: str = ""
     ) -> TargetStanding:
         return TargetStanding(target.device_name, target.device_uid, phase, reason, message, leaf.name, leaf.uid)
-
-
-def rearmed_leaf(campaign: CampaignState, leaves: Mapping[str, Leaf], run: Run = PREPARATION) -> str:
-    """Name of the one leaf that this pass brings back into the epoch in force; "" for none."""
-    names = map(run.leaf_name, campaign.targets)
-    found = next_to_rearm(names, leaves, epoch=campaign.effective.number)
-    return found.name if found is not None else ""

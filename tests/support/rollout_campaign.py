@@ -30,6 +30,16 @@ class Campaign:
         assert_consistent(self.world)
         return passed
 
+    async def passes(self, count: int = 6) -> None:
+        """Enough passes for everything that needs no worker."""
+        for _ in range(count):
+            await self.once()
+
+    @property
+    def reserved(self) -> list[str]:
+        """Names of the devices in the ledger."""
+        return sorted(record.device_uid.removesuffix("-uid") for record in self.world.ledger.reservations)
+
     @property
     def status(self) -> Any:
         return self.world.tree(ROLLOUTS, "spring")["status"]

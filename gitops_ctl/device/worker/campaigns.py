@@ -11,7 +11,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at,
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.evidence import Rules
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S, freshness_limit
-from gitops_ctl.fleet.leaf import TERMINAL
+from gitops_ctl.fleet.leaf import TERMINAL, leaf_of
 
 ENDED: Final = ("Succeeded", "Failed", "Cancelled")
 """Phases of a campaign that begins nothing any more."""
@@ -78,7 +78,7 @@ def _policy_s(rollout: JsonObject) -> int:
 
 def orders_for(device_uid: str, rollouts: Iterable[JsonObject], leaves: Iterable[JsonObject]) -> tuple[Order, ...]:
     """The preflights that are wanted now, by the UID of their campaign."""
-    begun = {_begun(leaf) for leaf in leaves}
+    begun = {_begun(leaf) for leaf in leaves if not leaf_of(leaf).awaits_rearm}
     found = (_order(device_uid, rollout, begun) for rollout in rollouts)
     return tuple(sorted((order for order in found if order is not None), key=lambda order: order.rollout_uid))
 

@@ -76,6 +76,11 @@ def test_a_frozen_campaign_orders_a_preflight_until_its_leaf_is_there():
     assert orders_for("d-1", [a_rollout()], []) == ()
 
 
+def test_a_leaf_that_waits_for_the_next_epoch_still_needs_its_preflight():
+    admission = {"state": "Revoked", "revocationReason": "PolicyEpochTransition"}
+    assert orders_for("d-1", [campaign()], [{**leaf(), "status": {"managerAdmission": admission}}])
+
+
 def test_an_activation_orders_another_one_without_the_image():
     approved = campaign(phase="Succeeded", activationApproval=an_activation())
     (order,) = orders_for("d-1", [approved], [leaf()])

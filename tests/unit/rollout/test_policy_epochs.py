@@ -21,7 +21,7 @@ from gitops_ctl.rollout.epochs import (
     Publish,
     decide_epoch,
     is_looser,
-    next_to_rearm,
+    may_rearm,
     strictest,
 )
 from gitops_ctl.rollout.snapshot import PolicyRecord, SnapshotDomain, snapshot_of
@@ -236,10 +236,8 @@ def leaf(state="", *, reason="", epoch=1, claims=(), settled=False, **status):
     )
 
 
-def test_one_leaf_is_brought_back_at_a_time_in_plan_order():
-    waiting = leaf("Revoked", reason="PolicyEpochTransition")
-    leaves = {"b": waiting, "a": leaf("Pending", epoch=2), "c": waiting}
-    assert next_to_rearm(("a", "b", "c"), leaves, epoch=2) is leaves["b"]
+def test_what_the_end_of_an_earlier_epoch_revoked_is_brought_back():
+    assert may_rearm(leaf("Revoked", reason="PolicyEpochTransition"), epoch=2)
 
 
 @pytest.mark.parametrize(
@@ -255,4 +253,4 @@ def test_one_leaf_is_brought_back_at_a_time_in_plan_order():
     ],
 )
 def test_nothing_else_is_brought_back(found):
-    assert next_to_rearm(("a", "gone"), {"a": found}, epoch=2) is None
+    assert not may_rearm(found, epoch=2)
