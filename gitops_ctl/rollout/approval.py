@@ -83,7 +83,8 @@ def judge_approval(rollout: JsonObject, block: Block) -> ApprovalJudgement:
     if by is None:
         why = block.why or "the accepted revision does not hold it"
         message = f"the approval in the cluster has no effect: {why}"
-        return _judged(ApprovalState.REQUIRED, NOT_FROM_GIT, message, said=said, recorded=recorded)
+        reason = REVOKED if text_at(recorded, "reason") == REVOKED else NOT_FROM_GIT
+        return _judged(ApprovalState.REQUIRED, reason, message, said=said, recorded=recorded)
     if said != frozen:
         message = f"{by.person} approved {said}, the plan is {frozen}"
         return _judged(ApprovalState.MISMATCH, HASH_MISMATCH, message, said=said, recorded=recorded, by=by)

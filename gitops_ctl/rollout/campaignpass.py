@@ -17,7 +17,7 @@ from gitops_ctl.fleet.leaf import Leaf, leaf_of
 from gitops_ctl.fleet.names import CAMPAIGN_UID
 from gitops_ctl.rollout.activationrun import PREPARATION, run_of, unplanned
 from gitops_ctl.rollout.admission import admit
-from gitops_ctl.rollout.approval import ApprovalJudgement, ApprovalState, judge_approval
+from gitops_ctl.rollout.approval import REVOKED, ApprovalJudgement, ApprovalState, judge_approval
 from gitops_ctl.rollout.authority import Authority
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.control import (
@@ -102,13 +102,15 @@ class CampaignPass:
         if self._campaign.deleting:
             control = deletion_control(self._campaign.live_control, self._leaves.values())
             self._campaign = self._campaign.with_control(control)
+        if await push_control(self._ports, self._leaves.values(), self._campaign.control):
+            self._leaves = await self._read_leaves()
         await self._recover()
         seen = self._seen = await self._ports.policy(self._campaign)
         self._account = self._account_of(seen.record.policy.network_management_account if seen.record else "")
-        if await push_control(self._ports, self._leaves.values(), self._campaign.control):
-            self._leaves = await self._read_leaves()
         if self._campaign.control.cancel:
             return await self._cancel()
+        if _stored_phase(self._campaign.tree) is Phase.FAILED and (failed := self._failure()) is not None:
+            return await self._failed(failed)
         fence = standing_fence(self._campaign.tree)
         if fence is not None:
             await self._fence_all(Revocation.SOURCE if fence.kind == SOURCE_CHANGED else Revocation.POLICY)
@@ -230,16 +232,17 @@ class CampaignPass:
             return self._paused("RevisionRefused", text, found=await self._looked_after())
         if self._campaign.control.pause:
             text = "a person paused the campaign; accepted work goes on"
-            return self._paused("", text, found=await self._looked_after())
+            return self._paused(self._judged.refused, self._judged.message or text, found=await self._looked_after())
         return await self._execute()
 
     async def _unapproved(self, judgement: ApprovalJudgement) -> Passed:
         """Nothing begins; what began under an approval that was revoked since is fenced."""
         found: Mapping[str, Stepped] = {}
         if self._leaves and judgement.state is ApprovalState.REQUIRED:
-            await self._fence_all(Revocation.POLICY)
+            await self._fence_all(Revocation.APPROVAL)
             found = await self._looked_after()
-        standing = Standing(Phase.AWAITING_APPROVAL, self._over(found), judgement.message, approved=False)
+        reason = REVOKED if judgement.reason == REVOKED else ""
+        standing = Standing(Phase.AWAITING_APPROVAL, self._over(found), judgement.message, reason, approved=False)
         return self._passed(standing, list(found.values()))
 
     async def _looked_after(self) -> dict[str, Stepped]:
@@ -267,14 +270,16 @@ class CampaignPass:
             return None
         if not (self._run.refused[0] and self._run.activations):
             return replace(self._passed(waits.standing, again=waits.again), soak_ends=waits.until)
-        await self._fence_all(Revocation.POLICY)
+        await self._fence_all(Revocation.APPROVAL)
         found = await self._looked_after()
         return self._passed(replace(waits.standing, targets=self._over(found)), list(found.values()))
 
+    def _failure(self) -> Leaf | None:
+        return next((leaf for leaf in self._leaves.values() if leaf.is_failed or leaf.recovery is not None), None)
+
     async def _not_as_planned(self) -> Passed | None:
         """A target that failed, or a leaf that nobody planned: nothing more begins; None: the pass goes on."""
-        failed = next((leaf for leaf in self._leaves.values() if leaf.is_failed or leaf.recovery is not None), None)
-        if failed is not None:
+        if (failed := self._failure()) is not None:
             return await self._failed(failed)
         strangers = unplanned(self._campaign, self._leaves)
         if not strangers:
@@ -283,7 +288,7 @@ class CampaignPass:
         return self._paused(str(Reason.CHILD_CONFLICT), text, found=await self._looked_after())
 
     async def _execute(self) -> Passed:
-        stopped = await self._held_up() or await self._not_as_planned()
+        stopped = await self._not_as_planned() or await self._held_up()
         if stopped is not None:
             return stopped
         found = await self._stepped(self._steps())

@@ -28,13 +28,11 @@ class ControlJudgement:
     Attributes:
         control: the one in force from now on.
         refused: why the live one does not count; "" when it does.
-        is_emergency: it tightens and Git does not have it: a proposal brings it there.
     """
 
     control: Control
     refused: str = ""
     message: str = ""
-    is_emergency: bool = False
 
 
 def in_force(rollout: JsonObject) -> Control:
@@ -61,7 +59,7 @@ def judge_control(rollout: JsonObject, block: Block) -> ControlJudgement:
     if declared.proves(tree, verb="control", members=_MEMBERS) is not None and live.revision > before.revision:
         return ControlJudgement(live)
     if tightens(live, before):
-        return ControlJudgement(live, is_emergency=True)
+        return ControlJudgement(live)
     if not block.known:
         return ControlJudgement(before, message="the accepted revision was not looked at yet")
     why = block.why or "the accepted revision does not hold it"
@@ -75,14 +73,12 @@ def _normal(tree: JsonObject) -> JsonObject:
 
 
 def tightens(later: Control, before: Control) -> bool:
-    """Whether a control only stops more than the one before.
+    """Whether a control stops at least what the one before stops; a cancellation stops all that a pause does.
 
-    Admission lets a person go one revision further at a time; a manager that was away sees several of them at once, so any larger
-    revision is taken.
+    Admission lets a person go one revision further at a time, but the status may have missed some: a resume in between may even have
+    reached the leaves.  So any larger revision is taken, also a pause after a pause.
     """
-    loosens = (before.pause and not later.pause) or (before.cancel and not later.cancel)
-    stops = (later.pause and not before.pause) or (later.cancel and not before.cancel)
-    return later.revision > before.revision and stops and not loosens
+    return later.revision > before.revision and (later.cancel or (later.pause and not before.cancel))
 
 
 def control_status(control: Control, leaves: Iterable[Leaf]) -> JsonObject:
@@ -103,7 +99,7 @@ def control_status(control: Control, leaves: Iterable[Leaf]) -> JsonObject:
 
 def acknowledged(leaf: Leaf, control: Control) -> bool:
     """Whether the worker of a leaf has seen a control and keeps to it."""
-    if control.cancel and _needs_no_acknowledgement(leaf):
+    if _needs_no_acknowledgement(leaf):
         return True
     worker = leaf.worker_control
     if worker is None or worker.control_revision < control.revision:
@@ -114,7 +110,7 @@ def acknowledged(leaf: Leaf, control: Control) -> bool:
 
 
 def _needs_no_acknowledgement(leaf: Leaf) -> bool:
-    """Settled, or revoked before anything was claimed: no worker can begin anything there."""
+    """Settled, or revoked before anything was claimed: no worker can begin anything there, and a later Pod may not even answer."""
     state = leaf.admission.state if leaf.admission is not None else ""
     return state == "Settled" or (state == "Revoked" and not leaf.claims)
 

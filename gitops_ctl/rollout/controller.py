@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from gitops_ctl.core.conditions import condition_of, cut
-from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, text_at
 from gitops_ctl.fleet.leaf import leaf_of
@@ -19,9 +19,10 @@ from gitops_ctl.kube.events import Emit, EventKind
 from gitops_ctl.rollout.activation import INVALID
 from gitops_ctl.rollout.activationrun import goes_on
 from gitops_ctl.rollout.approval import HASH_MISMATCH, REVOKED
-from gitops_ctl.rollout.authority import Authority
+from gitops_ctl.rollout.authority import Authority, Block
 from gitops_ctl.rollout.campaignpass import CampaignPass, Passed
 from gitops_ctl.rollout.campaignstate import campaign_state
+from gitops_ctl.rollout.control import judge_control
 from gitops_ctl.rollout.leafplan import leaf_path
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerSize, swap
 from gitops_ctl.rollout.planning import PLANNING_FAILED, PlanningPorts, plan_rollout
@@ -180,7 +181,7 @@ class RolloutController:
     async def _pass(self, tree: JsonObject) -> float | None:
         campaign = campaign_state(tree)
         assert campaign is not None
-        authority = await self._ports.authority(tree)
+        authority = await self._authority(tree)
         passed = await CampaignPass(self._ports.steps, campaign, authority).run()
         wrote = await self._write(tree, passed.status)
         phase = passed.standing.phase
@@ -198,6 +199,17 @@ class RolloutController:
         if phase.value in _ENDED:
             return _AT_ONCE_S if campaign.deleting else None
         return self._next(passed)
+
+    async def _authority(self, tree: JsonObject) -> Authority:
+        """What Git has; a stop does not wait until somebody can say that."""
+        try:
+            return await self._ports.authority(tree)
+        except (BlockedError, TransientError):
+            unknown = Block(known=False)
+            is_deleted = "deletionTimestamp" in object_at(tree, "metadata")
+            if judge_control(tree, unknown).control.is_neutral and not is_deleted:
+                raise
+            return Authority(unknown, unknown, unknown, unknown, unknown)
 
     def _next(self, passed: Passed) -> float:
         """Seconds until the next look: a soak or a closed window sets a timer for its own end."""

@@ -29,7 +29,7 @@ from gitops_ctl.rollout.validation import lock_claim
 
 
 class Revocation(enum.StrEnum):
-    """Why an admission is revoked (4.4)."""
+    """Why an admission is revoked; `reason` is the word that the leaf gets (4.4)."""
 
     EPOCH = "PolicyEpochTransition"
     POLICY = "AdministratorPolicyChanged"
@@ -38,6 +38,12 @@ class Revocation(enum.StrEnum):
     TARGET = "TargetIdentityChanged"
     SIBLING = "CampaignTargetFailed"
     RECOVERY = "RecoveryAttested"
+    APPROVAL = "ApprovalEnded"
+
+    @property
+    def reason(self) -> str:
+        """The kind has no word for an approval that ended; it is a change of the trust policy that ends one."""
+        return Revocation.POLICY.value if self is Revocation.APPROVAL else self.value
 
 
 KEEPS_CLAIMED = frozenset({Revocation.EPOCH, Revocation.POLICY, Revocation.SOURCE})
@@ -178,7 +184,7 @@ async def _change(ports: Ports, plan: LeafPlan, leaf: Leaf, why: Revocation, con
         change["managerAdmission"] = {
             **_revocable(plan, leaf, await _locked(ports, plan), now),
             "state": "Revoked",
-            "revocationReason": str(why),
+            "revocationReason": why.reason,
             "controlRevision": max(control.revision, leaf.admission.control_revision or 0 if leaf.admission else 0),
             "updatedAt": to_rfc3339(now),
         }

@@ -5,6 +5,8 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.core.errors import Forbidden, GitopsError
+from gitops_ctl.fleet.gate import Bindings, gate_of
+from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.kube.answers import NamespaceMissing
 from gitops_ctl.rollout.authority import Block
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, LEAVES, ROLLOUTS, SYSTEM
@@ -49,7 +51,7 @@ async def test_claimed_work_of_a_stopped_campaign_is_settled(
     stop(campaign)
     await campaign.once()
     await campaign.once()
-    assert campaign.world.admission()["state"] == "Granted"
+    assert campaign.world.admission()["state"] == ("Revoked" if stop is revoked_approver else "Granted")
     campaign.world.finish()
     await campaign.settle("edge-1", 60)
     assert campaign.phases()["edge-1"] == "Succeeded"
@@ -280,3 +282,45 @@ async def test_a_badly_formed_device_is_named_on_every_target_that_waits_for_it(
     for target in campaign.status["targets"]:
         assert target["reason"] == "FleetInvalid"
         assert "edge-9" in target["message"]
+
+
+async def test_under_a_revoked_approval_an_installed_image_is_not_activated(campaign: Campaign) -> None:
+    campaign.world.change(ROLLOUTS, "spring", "spec", "approval", to={"planHash": campaign.world.campaign().plan_hash})
+    await claimed(campaign)
+    revoked_approver(campaign)
+    await campaign.passes(2)
+    gate = gate_of(leaf_of(campaign.world.leaf()), Bindings())
+    assert (gate.may_claim, gate.may_progress, campaign.reserved) == (False, True, ["edge-1"])
+    assert campaign.condition("Ready") == ("False", "ApproverRevoked")
+
+
+async def test_an_emergency_stop_follows_a_resume_that_only_the_leaves_heard_of(campaign: Campaign) -> None:
+    await claimed(campaign)
+    paused(campaign)
+    await campaign.once()
+    recorded = campaign.status
+    campaign.ask(revision=2)
+    await campaign.once()
+    campaign.world.change(ROLLOUTS, "spring", "status", to=recorded)  # the stop wins the race for the object
+    campaign.ask(git=False, revision=3, pause=True)
+    await campaign.once()
+    assert not gate_of(leaf_of(campaign.world.leaf()), Bindings()).may_claim
+
+
+async def test_a_resume_without_a_commit_is_named(campaign: Campaign) -> None:
+    paused(campaign)
+    await campaign.once()
+    campaign.ask(git=False, revision=2)
+    await campaign.once()
+    assert campaign.condition("Ready") == ("False", "NotFromGit")
+    assert "control revision 2 has no effect" in campaign.status["message"]
+
+
+@pytest.mark.parametrize("stop", [another_policy, revoked_approver, paused, halted], ids=lambda stop: stop.__name__)
+async def test_nothing_that_comes_later_hides_a_failure(campaign: Campaign, stop: Callable[[Campaign], None]) -> None:
+    await claimed(campaign)
+    campaign.world.finish("edge-1", "RolledBack")
+    await campaign.once()
+    stop(campaign)
+    await campaign.once()
+    assert campaign.status["phase"] == "Failed"

@@ -48,26 +48,25 @@ PAUSED, CANCELLED, RESUMED = Control(1, pause=True), Control(2, cancel=True), Co
 
 
 @pytest.mark.parametrize(
-    ("live", "before", "in_git", "counts", "emergency"),
+    ("live", "before", "in_git", "counts"),
     [
-        pytest.param(PAUSED, Control(), True, True, False, id="a pause from Git"),
-        pytest.param(PAUSED, Control(), False, True, True, id="an emergency pause"),
-        pytest.param(CANCELLED, Control(), False, True, True, id="an emergency cancel"),
-        pytest.param(CANCELLED, PAUSED, False, False, False, id="a cancel that takes the pause away"),
-        pytest.param(Control(2, pause=True, cancel=True), PAUSED, False, True, True, id="a cancel of a paused one"),
-        pytest.param(RESUMED, PAUSED, True, True, False, id="a resume from Git"),
-        pytest.param(RESUMED, PAUSED, False, False, False, id="a resume by hand"),
-        pytest.param(Control(3), CANCELLED, False, False, False, id="a cancel undone by hand"),
-        pytest.param(Control(2, pause=True), PAUSED, False, False, False, id="a new revision of the same"),
-        pytest.param(Control(1, pause=True), PAUSED, False, True, False, id="nothing new"),
-        pytest.param(Control(1, pause=True), Control(1), False, False, False, id="the same revision, changed"),
-        pytest.param(Control(7, cancel=True), Control(1), False, True, True, id="several stops at once"),
+        pytest.param(PAUSED, Control(), True, True, id="a pause from Git"),
+        pytest.param(PAUSED, Control(), False, True, id="an emergency pause"),
+        pytest.param(CANCELLED, Control(), False, True, id="an emergency cancel"),
+        pytest.param(CANCELLED, PAUSED, False, True, id="a cancel after a resume that was not recorded"),
+        pytest.param(Control(2, pause=True, cancel=True), PAUSED, False, True, id="a cancel of a paused one"),
+        pytest.param(RESUMED, PAUSED, True, True, id="a resume from Git"),
+        pytest.param(RESUMED, PAUSED, False, False, id="a resume by hand"),
+        pytest.param(Control(3), CANCELLED, False, False, id="a cancel undone by hand"),
+        pytest.param(Control(2, pause=True), PAUSED, False, True, id="a pause after a resume that was not recorded"),
+        pytest.param(Control(1, pause=True), PAUSED, False, True, id="nothing new"),
+        pytest.param(Control(1, pause=True), Control(1), False, False, id="the same revision, changed"),
+        pytest.param(Control(7, cancel=True), Control(1), False, True, id="several stops at once"),
     ],
 )
-def test_which_control_counts(live, before, in_git, counts, emergency):
+def test_which_control_counts(live, before, in_git, counts):
     found = judge_control(rollout(live, before), from_git(live) if in_git else Block())
     assert found.control == (live if counts else before)
-    assert found.is_emergency is emergency
     assert (found.refused == "NotFromGit") is not counts
 
 
@@ -106,7 +105,7 @@ controls = st.builds(Control, st.integers(0, 3), st.booleans(), st.booleans())
 @given(controls, controls)
 def test_without_git_nothing_is_ever_loosened(live, before):
     found = judge_control(rollout(live, before), Block()).control
-    assert not (before.pause and not found.pause)
+    assert not (before.pause and found.is_neutral)
     assert not (before.cancel and not found.cancel)
     assert found.revision >= before.revision
     assert (found == live) == (live == before or tightens(live, before))
@@ -135,6 +134,8 @@ def leaf(state="Granted", *, seen=None, effective="Ready", claims=(), pushed=Non
         pytest.param(leaf(seen=1, effective="Claimed"), PAUSED, True, id="claimed work goes on"),
         pytest.param(leaf(seen=2, effective="Claimed"), CANCELLED, False, id="claimed work is not cancelled"),
         pytest.param(leaf(seen=2, effective="Cancelled"), CANCELLED, True, id="cancelled"),
+        pytest.param(leaf("Settled"), PAUSED, True, id="settled needs no answer to a pause"),
+        pytest.param(leaf("Revoked", seen=1, effective="Denied"), PAUSED, True, id="nor does a tombstone"),
         pytest.param(leaf("Settled"), CANCELLED, True, id="settled needs no answer to a cancel"),
         pytest.param(leaf("Revoked"), CANCELLED, True, id="revoked without a claim neither"),
         pytest.param(leaf("Revoked", claims=("Staging",)), CANCELLED, False, id="revoked with a claim does"),

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.core.errors import Conflict
+from gitops_ctl.core.errors import Conflict, Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.fleet.device import device_of
@@ -36,7 +36,7 @@ class Site:
         self.world = world
         self.approval, self.control = Block(), Block()
         self.events: list[tuple[str, str]] = []
-        self.unseen = False
+        self.unseen, self.sync_is_forbidden = False, False
         self.controller = RolloutController(self._ports(client))
 
     async def once(self) -> float | None:
@@ -50,6 +50,13 @@ class Site:
                 return
         pytest.fail(f"the phase is {self.status.get('phase')}, not {phase}: {self.status.get('message')}")
 
+    async def admit_the_canary(self) -> None:
+        await self.until("AwaitingApproval")
+        self.approve()
+        self.preflight()
+        await self.until("Executing")
+        await self.once()
+
     def _ports(self, client: KubeClient) -> RolloutPorts:
         async def policy() -> BoundPolicy:
             return await bind(client, namespace=SYSTEM, name="topology-policy")
@@ -58,6 +65,8 @@ class Site:
             return {}
 
         async def authority(_rollout: JsonObject) -> Authority:
+            if self.sync_is_forbidden:
+                raise Forbidden("syncs is forbidden")
             return Authority(self.control, self.approval)
 
         planning = PlanningPorts(client, self.world.clock, policy, self._seen, secrets)
@@ -149,11 +158,7 @@ async def test_a_request_is_frozen_published_and_waits_for_its_approval(site: Si
 
 
 async def test_an_approved_plan_is_carried_out(site: Site) -> None:
-    await site.until("AwaitingApproval")
-    site.approve()
-    site.preflight()
-    await site.until("Executing")
-    await site.once()
+    await site.admit_the_canary()
     assert [record.device_uid for record in site.world.ledger.reservations] == ["edge-1-uid"]
     assert site.events.count(("Normal", "RolloutApproved")) == 1
     assert ("Normal", "RolloutExecuting") in site.events
@@ -266,11 +271,7 @@ async def test_two_writers_of_a_status_never_both_win(site: Site) -> None:
 
 
 async def test_a_deletion_cancels_settles_and_then_lets_the_object_go(site: Site) -> None:
-    await site.until("AwaitingApproval")
-    site.approve()
-    site.preflight()
-    await site.until("Executing")
-    await site.once()
+    await site.admit_the_canary()
     site.world.change(ROLLOUTS, "spring", "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     await site.once()
     assert site.status["phase"] == "Cancelled"
@@ -280,11 +281,7 @@ async def test_a_deletion_cancels_settles_and_then_lets_the_object_go(site: Site
 
 
 async def test_a_leaf_that_is_deleted_goes_once_it_is_settled(site: Site) -> None:
-    await site.until("AwaitingApproval")
-    site.approve()
-    site.preflight()
-    await site.until("Executing")
-    await site.once()
+    await site.admit_the_canary()
     leaf = site.world.leaf()["metadata"]["name"]
     site.world.change(LEAVES, leaf, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     site.world.api.store.remove(ROLLOUTS, (NAMESPACE, "spring"))
@@ -297,11 +294,7 @@ async def test_a_leaf_that_is_deleted_goes_once_it_is_settled(site: Site) -> Non
 
 
 async def test_a_prepared_leaf_that_is_deleted_stays_while_its_campaign_is_there(site: Site) -> None:
-    await site.until("AwaitingApproval")
-    site.approve()
-    site.preflight()
-    await site.until("Executing")
-    await site.once()
+    await site.admit_the_canary()
     leaf = site.world.leaf()["metadata"]["name"]
     site.world.change(LEAVES, leaf, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     site.world.change(LEAVES, leaf, "status", "managerAdmission", "state", to="Settled")
@@ -334,3 +327,13 @@ async def test_a_closed_window_is_looked_at_again_as_the_option_says(site: Site)
     passed = Passed({}, Standing(Phase.PAUSED, waits))
     assert site.controller._next(passed) == 60
     assert site.controller._next(replace(passed, soak_ends=site.world.clock.wall() + timedelta(seconds=7))) <= 7
+
+
+async def test_while_nobody_can_ask_git_nothing_goes_on_but_an_emergency_stop(site: Site) -> None:
+    await site.admit_the_canary()
+    site.sync_is_forbidden = True
+    with pytest.raises(Forbidden):
+        await site.once()
+    site.world.change(ROLLOUTS, "spring", "spec", "control", to={"revision": 1, "pause": True})
+    await site.once()
+    assert site.world.leaf()["status"]["managerControl"]["pause"] is True
