@@ -12,7 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of, listed
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, unused
 from gitops_ctl.rollout.activation import PREPARE_ONLY
 from gitops_ctl.rollout.campaignstate import Control, control_of
 from gitops_ctl.rollout.control import CANARY_RESUME
@@ -89,9 +89,9 @@ def cancelled(live: LiveRollout, declared: JsonObject, *, reason: str) -> JsonOb
     """The control that cancels; that of the cluster where it cancels already.
 
     Raises:
-        Refused: the rollout is over.
+        Refused: the rollout is over, and keeps no device prepared.
     """
-    if live.phase == "Succeeded":
+    if live.phase == "Succeeded" and not _receipts(live):
         raise live.refused("has succeeded: there is nothing to cancel")
     control = control_of(object_at(live.tree, "spec"))
     if control.cancel:
@@ -165,12 +165,7 @@ def _require_prepared_plan(live: LiveRollout) -> None:
 
 def _receipts(live: LiveRollout) -> Mapping[str, JsonObject]:
     """The unused receipts by UID of their device, in the order of the plan."""
-    used = {leaf.binding.prepared_upgrade_uid for leaf in live.leaves if leaf.claims}
-    found = {
-        leaf.binding.device_uid: leaf
-        for leaf in live.leaves
-        if leaf.phase == "Prepared" and leaf.receipt is not None and leaf.uid not in used
-    }
+    found = {leaf.binding.device_uid: leaf for leaf in unused(live.leaves) if leaf.receipt is not None}
     ordered = (found.get(text_at(target, "deviceUID")) for target in live.targets)
     return {leaf.binding.device_uid: _reference(leaf) for leaf in ordered if leaf is not None}
 
@@ -191,7 +186,7 @@ def recovery(live: LiveRollout, *, device: str, outcome: str, reason: str) -> Js
     """
     leaf = _open_leaf(live.leaves, device)
     if leaf is None:
-        known = sorted({one.device_name for one in live.leaves if not _is_settled(one)})
+        known = sorted({one.device_name for one in live.leaves if not one.is_given_back})
         hint = f"open are {listed(known)}" if known else "every leaf of it is settled"
         raise live.refused(f"has no open leaf of the device {device}", hint)
     claims: list[JsonValue] = [{"stage": claim.stage, "claimedAt": claim.claimed_at_text} for claim in leaf.claims]
@@ -199,9 +194,5 @@ def recovery(live: LiveRollout, *, device: str, outcome: str, reason: str) -> Js
 
 
 def _open_leaf(leaves: Iterable[Leaf], device: str) -> Leaf | None:
-    found = [leaf for leaf in leaves if leaf.device_name == device and not _is_settled(leaf)]
+    found = [leaf for leaf in leaves if leaf.device_name == device and not leaf.is_given_back]
     return found[-1] if found else None
-
-
-def _is_settled(leaf: Leaf) -> bool:
-    return leaf.admission is not None and leaf.admission.state == "Settled"

@@ -6,9 +6,11 @@ from datetime import datetime
 
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.fleet.device import Device
+from gitops_ctl.fleet.identity import activation_child_name
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.fleet.node import NodeSeen
+from gitops_ctl.rollout.activation import is_taken_up
 from gitops_ctl.rollout.campaignstate import CampaignState, Control
 from gitops_ctl.rollout.epochs import PolicySeen
 from gitops_ctl.rollout.fleetlook import FleetLook
@@ -79,8 +81,9 @@ class Seen:
     requests: Mapping[str, str] = field(default_factory=dict)
 
     def leaf_of(self, campaign: CampaignState, target: Target) -> Leaf | None:
-        """The leaf of this run."""
-        found = (leaf for leaf in self.leaves if leaf.name == target.child_name)
+        """The leaf of this run: the one that activates, once that approval was taken up."""
+        name = activation_child_name(target.child_name) if is_taken_up(campaign) else target.child_name
+        found = (leaf for leaf in self.leaves if leaf.name == name)
         return next((leaf for leaf in found if leaf.binding.campaign_uid == campaign.uid), None)
 
     def facts(self, campaign: CampaignState, target: Target) -> Facts | None:

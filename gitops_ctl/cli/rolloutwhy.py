@@ -101,8 +101,12 @@ def _failed(seen: Seen, targets: tuple[TargetWhy, ...]) -> Unmet:
     failed = [one for one in targets if one.phase == "Failed" and one.unmet is not None]
     reason = failed[0].unmet.reason if failed and failed[0].unmet is not None else "Failed"
     detail = "".join(f"; {one.device}: {one.unmet.message}" for one in failed if one.unmet is not None)
-    fenced = sum(one.phase not in ("Failed", "Succeeded") for one in targets)
-    rest = f"; the {fenced} others are fenced and were not touched" if fenced else ""
+    uid = text_at(seen.rollout, "metadata", "uid")
+    touched = {
+        one.device_name for one in seen.leaves if one.binding.campaign_uid == uid and (one.claims or one.is_terminal)
+    }
+    fenced = sum(one.device not in touched for one in targets)
+    rest = f"; {fenced} others are fenced and were not touched" if fenced else ""
     return Unmet(reason, f"{said or 'the rollout failed'}{detail}{rest}", f"look at the device; then {_NEW}")
 
 

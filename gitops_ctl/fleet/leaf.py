@@ -4,7 +4,7 @@ Reading accepts every tree: what has another shape is absent, and the gate denie
 """
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -247,6 +247,25 @@ class Leaf:
     def claim(self, stage: str) -> Claim | None:
         """The claim of that stage."""
         return next((found for found in self.claims if found.stage == stage), None)
+
+
+def retained(leaves: Collection[Leaf]) -> list[Leaf]:
+    """The prepared leaves that still own their devices (12.1).
+
+    An activation that was claimed and is settled has spent its receipt also when it failed: nobody could give that one up any more.
+    """
+    spent = {
+        leaf.binding.prepared_upgrade_uid
+        for leaf in leaves
+        if leaf.phase == "Succeeded" or (leaf.claims and leaf.is_given_back)
+    }
+    return [leaf for leaf in leaves if leaf.phase == "Prepared" and leaf.uid not in spent]
+
+
+def unused(leaves: Collection[Leaf]) -> list[Leaf]:
+    """Those of `retained` whose activation claimed nothing: they may be activated, or given up (12.5)."""
+    claimed = {leaf.binding.prepared_upgrade_uid for leaf in leaves if leaf.claims}
+    return [leaf for leaf in retained(leaves) if leaf.uid not in claimed]
 
 
 def leaf_of(tree: JsonObject) -> Leaf:

@@ -10,11 +10,11 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Final
 
-from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, objects_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.identity import activation_child_name
 from gitops_ctl.fleet.leaf import Leaf
-from gitops_ctl.rollout.activation import AUTHORIZED, PREPARE_ONLY, ActivationState, judge_activation
+from gitops_ctl.rollout.activation import AUTHORIZED, INVALID, PREPARE_ONLY, ActivationState, judge_activation
 from gitops_ctl.rollout.authority import Block
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.leafplan import Activation
@@ -64,11 +64,16 @@ class Run:
         """Name of the leaf of a target in this run."""
         return activation_child_name(target.child_name) if self.activations else target.child_name
 
+    @property
+    def conflict(self) -> str:
+        """The reason of a campaign with a leaf that is not the planned one."""
+        return f"Activation{Reason.CHILD_CONFLICT}" if self.activations else str(Reason.CHILD_CONFLICT)
+
     def waits(self, state: CampaignState, before: Mapping[str, TargetStanding], *, now: datetime) -> Waits | None:
         """Why the run does not go on in this pass; None when it does."""
         if self.refused[0]:
             targets = [before.get(target.device_uid, planned(target)) for target in state.targets]
-            phase = Phase.PAUSED if self.has_begun else Phase.SUCCEEDED
+            phase = Phase.PAUSED if self.has_begun or self.refused[0] == INVALID else Phase.SUCCEEDED
             return Waits(Standing(phase, targets, self.refused[1], self.refused[0], approved=True))
         if not self.activations or self.has_begun:
             return None
@@ -98,7 +103,14 @@ def goes_on(rollout: JsonObject) -> bool:
     if phase == Phase.CANCELLED:
         return bool(object_at(spec, "preparationInvalidation"))
     cancels = bool_at(spec, "control", "cancel") or "deletionTimestamp" in object_at(rollout, "metadata")
-    return phase == Phase.SUCCEEDED and (cancels or bool(object_at(spec, "activationApproval")))
+    is_asked = cancels or bool(object_at(spec, "activationApproval"))
+    return phase == Phase.SUCCEEDED and is_asked and not _shows_activation(object_at(rollout, "status"))
+
+
+def _shows_activation(status: JsonObject) -> bool:
+    """Whether the targets in a status are those of the second run."""
+    second = {activation_child_name(text_at(one, "childName")) for one in objects_at(status, "frozenPlan", "targets")}
+    return any(text_at(one, "leafName") in second for one in objects_at(status, "targets"))
 
 
 def run_of(state: CampaignState, block: Block, leaves: Mapping[str, Leaf], *, now: datetime) -> Run:

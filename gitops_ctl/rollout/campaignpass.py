@@ -285,7 +285,7 @@ class CampaignPass:
         if not strangers:
             return None
         text = f"{listed(strangers)}: no leaf of this plan, and yet it names the campaign; nothing begins beside it"
-        return self._paused(str(Reason.CHILD_CONFLICT), text, found=await self._looked_after())
+        return self._paused(self._run.conflict, text, found=await self._looked_after())
 
     async def _execute(self) -> Passed:
         stopped = await self._not_as_planned() or await self._held_up()
@@ -370,10 +370,8 @@ class CampaignPass:
         if refusal.reason is Reason.SOURCE_CHANGED:
             await self._fence_all(Revocation.SOURCE)
             return await self._fenced(FenceUp(SOURCE_CHANGED, "SourceIdentityChanged", refusal.message))
-        changed = refusal.reason is Reason.POLICY_CHANGED
-        return self._paused(
-            "PolicyChangedIncompatibly" if changed else str(refusal.reason), refusal.message, found=found
-        )
+        words = {Reason.POLICY_CHANGED: "PolicyChangedIncompatibly", Reason.CHILD_CONFLICT: self._run.conflict}
+        return self._paused(words.get(refusal.reason, str(refusal.reason)), refusal.message, found=found)
 
     # ---- what it comes to ----
 

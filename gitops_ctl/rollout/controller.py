@@ -13,7 +13,7 @@ from gitops_ctl.core.conditions import condition_of, cut
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, text_at
-from gitops_ctl.fleet.leaf import leaf_of
+from gitops_ctl.fleet.leaf import leaf_of, retained
 from gitops_ctl.fleet.names import CAMPAIGN_UID, LEAF_FINALIZER, ROLLOUT_FINALIZER
 from gitops_ctl.kube.events import Emit, EventKind
 from gitops_ctl.rollout.activation import INVALID
@@ -25,6 +25,7 @@ from gitops_ctl.rollout.campaignstate import campaign_state
 from gitops_ctl.rollout.control import judge_control
 from gitops_ctl.rollout.leafplan import leaf_path
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerSize, swap
+from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.planning import PLANNING_FAILED, PlanningPorts, plan_rollout
 from gitops_ctl.rollout.ports import Ports, rollout_path
 from gitops_ctl.rollout.progress import Phase, Standing, TargetPhase, standings_of
@@ -252,27 +253,28 @@ class RolloutController:
         """Whether a device is still prepared by this campaign: its receipt is neither consumed nor given up (12.1)."""
         namespace, uid = text_at(tree, "metadata", "namespace"), text_at(tree, "metadata", "uid")
         listed = await self._client.list_all(leaf_path(namespace), label_selector=f"{CAMPAIGN_UID}={uid}")
-        leaves = tuple(map(leaf_of, listed.items))
-        consumed = {leaf.binding.prepared_upgrade_uid for leaf in leaves if leaf.phase == "Succeeded"}
-        return any(leaf.phase == "Prepared" and leaf.uid not in consumed for leaf in leaves)
+        for leaf in retained(tuple(map(leaf_of, listed.items))):
+            # Without its device no worker could answer an invalidation.
+            if await self._exists(device_path(namespace, leaf.device_name), leaf.binding.device_uid):
+                return True
+        return False
 
     async def _release_leaves(self, namespace: str, *, ending: str) -> None:
-        """A leaf that is being deleted goes once its admission is Settled, and a prepared one with its campaign: it owns the device."""
+        """A leaf that is being deleted goes with its campaign, once it is Settled: without it the target would be admitted again."""
         listed = await self._client.list_all(leaf_path(namespace))
         for tree in listed.items:
             leaf = leaf_of(tree)
-            settled = leaf.admission is not None and leaf.admission.state == "Settled"
-            if not (leaf.deleting and settled and LEAF_FINALIZER in leaf.finalizers):
+            if not (leaf.deleting and leaf.is_given_back and LEAF_FINALIZER in leaf.finalizers):
                 continue
             campaign = leaf.binding.campaign_name
-            if leaf.phase == "Prepared" and campaign != ending and await self._exists(namespace, campaign):
+            if campaign != ending and await self._exists(rollout_path(namespace, campaign), leaf.binding.campaign_uid):
                 continue
             rest = [name for name in leaf.finalizers if name != LEAF_FINALIZER]
             body = swap(tree, {"metadata": {"finalizers": rest}})
             await self._client.patch_merge(leaf_path(namespace, leaf.name), body, manager=FIELD_MANAGER)
 
-    async def _exists(self, namespace: str, name: str) -> bool:
-        return await self._client.find(rollout_path(namespace, name)) is not None
+    async def _exists(self, path: str, uid: str) -> bool:
+        return text_at(await self._client.find(path) or {}, "metadata", "uid") == uid
 
     async def _set_finalizers(self, tree: JsonObject, finalizers: list[JsonValue]) -> None:
         path = rollout_path(text_at(tree, "metadata", "namespace"), text_at(tree, "metadata", "name"))

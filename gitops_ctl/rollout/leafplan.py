@@ -178,7 +178,8 @@ class LeafPlan:
         owners = [text_at(one, "uid") for one in objects_at(tree, "metadata", "ownerReferences")]
         if text_at(tree, "metadata", "labels", names.CAMPAIGN_UID) != self.campaign.uid:
             differing.append(f"label {names.CAMPAIGN_UID}")
-        if owners != [self.campaign.uid]:
+        is_orphaned = self.campaign.deleting and not owners
+        if owners != [self.campaign.uid] and not is_orphaned:
             differing.append("ownerReferences")
         live, spec = {**_DEFAULTS, **object_at(tree, "spec")}, {**_DEFAULTS, **self.spec()}
         differing += [f"spec.{key}" for key in sorted({*live, *spec}) if live.get(key) != spec.get(key)]
@@ -237,7 +238,7 @@ def worker_binding(device: Device | None, node: NodeSeen | None) -> dict[str, st
 def control_tree(control: Control, *, now: datetime, reason: str = CONTROL_REASON) -> dict[str, JsonValue]:
     """`managerControl` for a control of the campaign."""
     tree: dict[str, JsonValue] = {"revision": control.revision, "updatedAt": to_rfc3339(now), "reason": reason}
-    if control.pause:
+    if control.pause and not control.cancel:  # a receipt is given up under a plain cancellation only (4.6)
         tree["pause"] = True
     if control.cancel:
         tree["cancel"] = True

@@ -13,7 +13,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.core.moment import from_rfc3339
 from gitops_ctl.documents.splice import Edit
 from gitops_ctl.fleet.device import Preflight
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, unused
 from gitops_ctl.fleet.names import ROLLOUT_KIND
 from gitops_ctl.fleet.receipt import receipt_problem
 from gitops_ctl.forge.wanted import WantedProposal
@@ -143,11 +143,12 @@ def _prepared(seen: Seen, place: Place) -> Iterator[tuple[str, str, JsonObject, 
     if campaign.plan.strategy != PREPARE_ONLY:
         return
     receipts = _receipts(seen)
-    if not receipts or any(leaf.binding.prepared_upgrade_uid for leaf in seen.leaves):
+    if not receipts:
         return
     members: dict[str, JsonValue] = {"planHash": campaign.plan_hash, "receipts": list(receipts.values())}
     is_whole = len(receipts) == len(campaign.targets) and "activationApproval" not in place.spec
-    if _phase(seen) == Phase.SUCCEEDED and is_whole:
+    has_begun = any(leaf.binding.prepared_upgrade_uid for leaf in seen.leaves)
+    if _phase(seen) == Phase.SUCCEEDED and is_whole and not has_begun:
         yield ACTIVATION, "activationApproval", members, activation_text(campaign, len(receipts))
     if _phase(seen) == Phase.CANCELLED and "preparationInvalidation" not in place.spec:
         text = invalidation_text(campaign, list(receipts))
@@ -156,7 +157,7 @@ def _prepared(seen: Seen, place: Place) -> Iterator[tuple[str, str, JsonObject, 
 
 def _receipts(seen: Seen) -> dict[str, JsonObject]:
     """The receipts of what is prepared, by name of the device, in the order of the plan; only those that prove it."""
-    prepared = {leaf.binding.device_uid: leaf for leaf in seen.leaves if leaf.phase == "Prepared"}
+    prepared = {leaf.binding.device_uid: leaf for leaf in unused(seen.leaves)}
     found: dict[str, JsonObject] = {}
     for target in seen.campaign.targets:
         leaf = prepared.get(target.device_uid)

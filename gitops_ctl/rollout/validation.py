@@ -13,7 +13,7 @@ from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.health import HealthProblem, Member, member_of
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, retained
 from gitops_ctl.fleet.ledger import Reservation, State
 from gitops_ctl.fleet.node import NodeSeen
 from gitops_ctl.rollout.campaignstate import CampaignState
@@ -259,14 +259,8 @@ def _policy_stands(facts: Facts, begun: CampaignState) -> Refusal | None:
 
 def _prepared_by_others(facts: Facts, begun: CampaignState, target: Target) -> Refusal | None:
     """A prepared leaf of another campaign owns its device until it is consumed or invalidated (12.1)."""
-    consumed = {leaf.binding.prepared_upgrade_uid for leaf in facts.leaves if leaf.phase == "Succeeded"}
-    for leaf in facts.leaves:
-        if (
-            leaf.binding.device_uid == target.device_uid
-            and leaf.phase == "Prepared"
-            and leaf.binding.campaign_uid != begun.uid
-            and leaf.uid not in consumed
-        ):
+    for leaf in retained(facts.leaves):
+        if leaf.binding.device_uid == target.device_uid and leaf.binding.campaign_uid != begun.uid:
             owner = f"{leaf.binding.campaign_namespace}/{leaf.binding.campaign_name}"
             return Refusal(
                 Reason.PREPARED_OWNERSHIP,

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 
 from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.device.worker.leafwork import Work
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, retained
 
 _LAST = datetime.max.replace(tzinfo=UTC)
 
@@ -23,17 +23,17 @@ async def is_first(work: Work) -> bool:
 
 def holder_of(leaves: tuple[Leaf, ...], asking: Leaf) -> str:
     """UID of the leaf of the same device that may work, as far as the one that asks is concerned."""
-    same = [one for one in leaves if one.device_name == asking.device_name]
-    consumed = {one.binding.prepared_upgrade_uid for one in same if one.phase == "Succeeded"}
-    for one in same:
-        keeps = one.phase == "Prepared" and one.uid not in consumed
-        if keeps and one.uid not in (asking.uid, asking.binding.prepared_upgrade_uid):
+    device = (asking.device_name, asking.binding.device_uid)
+    same = [one for one in leaves if (one.device_name, one.binding.device_uid) == device]
+    for one in retained(same):
+        if one.uid not in (asking.uid, asking.binding.prepared_upgrade_uid):
             return one.uid
     return min((asking, *filter(_is_waiting, same)), key=_rank).uid
 
 
 def _is_waiting(leaf: Leaf) -> bool:
-    return not leaf.is_outcome_resolved and (leaf.admission is None or leaf.admission.state != "Settled")
+    """The tombstones of a campaign that failed or is fenced stay, and wait for nothing."""
+    return not (leaf.is_outcome_resolved or leaf.is_given_back or leaf.is_given_up)
 
 
 def _rank(leaf: Leaf) -> tuple[bool, datetime, str]:

@@ -102,6 +102,11 @@ def test_what_was_taken_up_is_not_undone_by_a_clock() -> None:
     assert late.refused[0] == "ActivationAuthorizationInvalid"
 
 
+def test_an_approval_that_came_too_late_does_not_look_like_a_success() -> None:
+    standing = Prepared().waits(later_s=OPENS_IN_S + 7200).standing
+    assert (standing.phase, standing.ready_reason) == (Phase.PAUSED, "ActivationAuthorizationInvalid")
+
+
 def test_who_approved_an_activation_and_in_which_commit_is_recorded_once() -> None:
     prepared = Prepared()
     recorded = prepared.record()

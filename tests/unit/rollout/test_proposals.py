@@ -284,3 +284,9 @@ def test_a_preflight_says_what_is_not_good_in_it() -> None:
     assert told(preflight(of)) == "Passed"
     warned = preflight(of, result="Warned", checks=(Check("SavedConfiguration", "Warn", "differs"),))
     assert told(warned) == "Warned (SavedConfiguration: differs)"
+
+
+def test_receipts_whose_window_was_missed_are_offered_to_be_given_up() -> None:
+    of = campaign("Cancelled", strategy="PrepareOnly")
+    tombstones = leaves(of, phase="", **{"topology.cisco.vk/prepared-upgrade-uid": "edge-1-leaf"})
+    assert "rollout-invalidation" in wanted(seen(of, leaves=(*leaves(of), *tombstones)))

@@ -293,12 +293,13 @@ async def test_a_leaf_that_is_deleted_goes_once_it_is_settled(site: Site) -> Non
     assert left is None or LEAF_FINALIZER not in left["metadata"].get("finalizers", [])
 
 
-async def test_a_prepared_leaf_that_is_deleted_stays_while_its_campaign_is_there(site: Site) -> None:
+@pytest.mark.parametrize("phase", ["Prepared", "Succeeded", "RolledBack"])
+async def test_a_leaf_that_is_deleted_stays_while_its_campaign_is_there(site: Site, phase: str) -> None:
     await site.admit_the_canary()
     leaf = site.world.leaf()["metadata"]["name"]
     site.world.change(LEAVES, leaf, "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
     site.world.change(LEAVES, leaf, "status", "managerAdmission", "state", to="Settled")
-    site.world.change(LEAVES, leaf, "status", "phase", to="Prepared")
+    site.world.change(LEAVES, leaf, "status", "phase", to=phase)
     await site.controller.reconcile(NamespacedName(NAMESPACE, "another"))
     assert LEAF_FINALIZER in site.world.tree(LEAVES, leaf)["metadata"]["finalizers"]
 
@@ -337,3 +338,11 @@ async def test_while_nobody_can_ask_git_nothing_goes_on_but_an_emergency_stop(si
     site.world.change(ROLLOUTS, "spring", "spec", "control", to={"revision": 1, "pause": True})
     await site.once()
     assert site.world.leaf()["status"]["managerControl"]["pause"] is True
+
+
+async def test_a_deletion_that_orphans_the_leaves_cancels_them_all_the_same(site: Site) -> None:
+    await site.admit_the_canary()
+    site.world.change(LEAVES, site.world.target().child_name, "metadata", "ownerReferences", to=None)
+    site.world.change(ROLLOUTS, "spring", "metadata", "deletionTimestamp", to="2026-11-02T12:00:00Z")
+    await site.once()
+    assert (site.status["phase"], site.world.ledger.reservations) == ("Cancelled", ())
