@@ -107,7 +107,9 @@ async def _release_leftover(step: _Step, facts: Facts) -> None:
     if lock is not None and (lock.campaign_uid, lock.reservation_id) != (claim.campaign_uid, claim.reservation_id):
         return
     own = [leaf for leaf in facts.leaves if leaf.binding.reservation_id == claim.reservation_id]
-    if not own and facts.device is not None and journal_is_lost(facts.device):
+    # Neither a leaf without an admission nor the settled one that prepared the device is one that a recovery could end.
+    is_unnamed = all(leaf.admission is None or leaf.is_given_back for leaf in own)
+    if is_unnamed and facts.device is not None and journal_is_lost(facts.device):
         if lock is not None or (await step.ports.ledger(step.begun).read()).get(claim.reservation_id) is not None:
             await _tombstone(step, facts)
         return

@@ -106,21 +106,21 @@ async def fence(ports: Ports, plan: LeafPlan, why: Revocation, *, control: Contr
     try:
         leaf = await _revoked(ports, plan, why, control)
     except NamespaceMissing:
-        return await _released(ports, plan, is_attested=False) or Fenced(None, released=True)
+        return await release_target(ports, plan, is_attested=False) or Fenced(None, released=True)
     if isinstance(leaf, Refusal):
         return leaf
     if leaf.admission is not None and leaf.admission.state == "Settled":
         return Fenced(leaf, released=True)
     if leaf.claims:
         return await _claimed(ports, plan, leaf, control)
-    refusal = await _released(ports, plan, is_attested=leaf.recovery is not None)
+    refusal = await release_target(ports, plan, is_attested=leaf.recovery is not None)
     if refusal is not None or why is not Revocation.CANCELLED:
         return refusal or Fenced(leaf, released=True)
     settled = await settle_admission(ports, plan.campaign.namespace, plan.name)
     return settled if isinstance(settled, Refusal) else Fenced(settled, released=True)
 
 
-async def _released(ports: Ports, plan: LeafPlan, *, is_attested: bool) -> Refusal | None:
+async def release_target(ports: Ports, plan: LeafPlan, *, is_attested: bool) -> Refusal | None:
     """Give back every acquisition of the target; None when nothing of it stands any more."""
     campaign, claim = plan.campaign, lock_claim(plan.campaign, plan.target)
     for which in await _standing(ports, plan):

@@ -204,7 +204,7 @@ def history_is_lost(leaves: Sequence[Leaf], device: Device) -> bool:
     """Whether an open leaf of the device says so, also where the present worker has begun a new journal."""
     return any(
         leaf.device_name == device.name
-        and not leaf.is_outcome_resolved
+        and not (leaf.is_outcome_resolved or leaf.is_given_back)
         and (
             text_at(leaf.status, "failureReason") == CLAIM_HISTORY_LOST
             or any(text_at(item, "reason") == CLAIM_HISTORY_LOST for item in objects_at(leaf.status, "conditions"))

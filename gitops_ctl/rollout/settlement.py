@@ -14,14 +14,14 @@ from gitops_ctl.fleet.device import Device, device_of
 from gitops_ctl.fleet.evidence import Rules, accepted_problem, sample_of
 from gitops_ctl.fleet.health import HealthProblem, Standing, standing_of
 from gitops_ctl.fleet.leaf import Leaf
-from gitops_ctl.fleet.ledger import Ledger, Reservation
+from gitops_ctl.fleet.ledger import Ledger, Reservation, State
 from gitops_ctl.fleet.node import NodeSeen, node_of
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.rollout.campaignstate import CampaignState
-from gitops_ctl.rollout.fence import settle_admission
-from gitops_ctl.rollout.leafplan import acquisition_from
+from gitops_ctl.rollout.fence import release_target, settle_admission
+from gitops_ctl.rollout.leafplan import LeafPlan, acquisition_from
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
-from gitops_ctl.rollout.ledger_transitions import Attested, Settled, settle, settle_by_attestation
+from gitops_ctl.rollout.ledger_transitions import Attested, Settled, revoke, settle, settle_by_attestation
 from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.ports import Ports, node_path
 from gitops_ctl.rollout.refusal import Reason, Refusal
@@ -226,6 +226,12 @@ def _without(ledger: Ledger, record: Reservation | None, proof: Settled | Attest
         and ledger.last_release_fence.topology_lock_id == which.lock_id
     ):
         return ledger
+    if record is not None and leaf.recovery is not None and record.state in {State.RESERVED, State.BOUND}:
+        # A recovery may be about a leaf that this ledger never granted, as after a restore: it revokes the record like the admission.
+        revoked = revoke(ledger, which, child_uid=leaf.uid, revision=record.control_revision + 1)
+        if isinstance(revoked, Refusal):
+            return revoked
+        ledger = revoked
     if isinstance(proof, Settled):
         return settle(ledger, which, proof=proof)
     return settle_by_attestation(ledger, which, proof=proof)
@@ -235,10 +241,12 @@ async def _given_back(
     ports: Ports, campaign: CampaignState, target: Target, leaf: Leaf, remove: Remove
 ) -> Leaf | Refusal:
     which = acquisition_from(leaf)
-    if which is None:
-        return Refusal(Reason.NOT_PROVEN, f"leaf {leaf.name} names no lock, so what it holds is not known")
-    claim, store = lock_claim(campaign, target), ports.ledger(campaign)
-    refusal = await give_back(ports, store, claim, which, remove=remove)
+    if which is not None:
+        refusal = await give_back(ports, ports.ledger(campaign), lock_claim(campaign, target), which, remove=remove)
+    elif leaf.recovery is not None:  # a tombstone
+        refusal = await release_target(ports, LeafPlan(campaign, target, ""), is_attested=True)
+    else:
+        refusal = Refusal(Reason.NOT_PROVEN, f"leaf {leaf.name} names no lock, so what it holds is not known")
     if refusal is not None:
         return refusal
     if leaf.recovery is not None and leaf.recovery.outcome == RETIRED:

@@ -59,7 +59,7 @@ class WorkersController:
         if live is None or (wanted.tree is not None and digest_of(live) == digest_of(wanted.tree)):
             return ""
         page = await ports.client.list_all(LEAF.path(wanted.namespace))
-        claimed = sorted(text_at(leaf, "metadata", "name") for leaf in page.items if has_open_claim(leaf))
+        claimed = sorted(text_at(leaf, "metadata", "name") for leaf in page.items if _is_watched(leaf))
         return f"IOSXESoftwareUpgrade {wanted.namespace}/{claimed[0]}" if claimed else ""
 
     async def _bring(self, wanted: Wanted) -> None:
@@ -98,6 +98,11 @@ class WorkersController:
             f"{error.message}; {error.hint}",
         )
         raise error
+
+
+def _is_watched(leaf: JsonObject) -> bool:
+    """Whether a worker looks for the outcome of a claim; that of a retired device stays open, and nobody does."""
+    return has_open_claim(leaf) and text_at(leaf, "status", "managerAdmission", "state") != "Settled"
 
 
 def _is_ours(live: JsonObject) -> bool:

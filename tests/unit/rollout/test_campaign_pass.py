@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.fleet.names import NETWORK_WORKER_POD_NAME, NETWORK_WORKER_POD_UID
 from gitops_ctl.rollout.authority import Block
-from tests.support.admission_world import CONFIG_MAPS, NODES, ROLLOUTS, SYSTEM
+from tests.support.admission_world import CONFIG_MAPS, DEVICES, NODES, ROLLOUTS, SYSTEM
 from tests.support.kube_crash import Crash
 from tests.support.rollout_authority import by
 from tests.support.rollout_campaign import Campaign
@@ -332,3 +332,33 @@ async def test_a_pass_that_was_killed_is_ended_by_the_next_one(campaign: Campaig
     await campaign.once()
     assert campaign.phases()["edge-1"] == "Admitted"
     assert len(campaign.world.ledger.reservations) == 1
+
+
+@pytest.mark.parametrize("outcome", ["DeviceRetired", "OutcomeVerifiedByHand"])
+@pytest.mark.parametrize("writes", [1, 2, 3, 4, 5], ids=["locked", "reserved", "with a leaf", "bound", "pending"])
+async def test_two_persons_end_a_lost_journal_wherever_the_admission_stood(
+    campaign: Campaign, writes: int, outcome: str
+) -> None:
+    campaign.world.faults.at = {writes: "crash after"}
+    with pytest.raises(Crash):
+        await campaign.once()
+    campaign.world.reborn()
+    campaign.world.change(DEVICES, "edge-1", "status", "workerReport", "journal", "state", to="HistoryLost")
+    await campaign.passes(2)
+    assert campaign.world.lock() is not None
+    said(campaign, ("network-author", "change-approver"), outcome)
+    await campaign.once()
+    if outcome == "OutcomeVerifiedByHand":
+        campaign.world.finish("edge-1", "Failed")
+        await campaign.settle("edge-1", 60)
+    await campaign.once()
+    assert campaign.status["recoveries"][0]["state"] == "Settled"
+    assert (campaign.reserved, campaign.world.lock()) == ([], None)
+
+
+async def test_the_recovery_of_a_tombstone_ends_so_that_another_can_follow(campaign: Campaign) -> None:
+    campaign.world.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
+    await campaign.once()
+    said(campaign, ("network-author", "change-approver"))
+    await campaign.once()
+    assert campaign.status["recoveries"][0]["state"] == "Settled"

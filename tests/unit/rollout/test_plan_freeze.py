@@ -321,6 +321,8 @@ def test_an_open_leaf_without_its_claim_history_blocks_its_device():
         leaf, "status", to={"phase": "Failed", "failureReason": "ClaimHistoryLost", "completionTime": ago(9)}
     )
     frozen(freeze(given(leaves=(ended,))))
+    retired = changed(leaf, "status", "managerAdmission", to={"state": "Settled"})
+    frozen(freeze(given(leaves=(retired,))))
 
 
 def test_the_network_gate_of_a_plan_must_pass_and_its_reason_is_told():

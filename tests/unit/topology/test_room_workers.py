@@ -116,3 +116,20 @@ def test_what_somebody_changed_in_a_workers_role_is_put_back_by_the_next_pass() 
         await world.until(is_back, what="the role names the device's Secrets again")
 
     in_device_world(story)
+
+
+def test_no_template_waits_for_the_claim_on_a_retired_device() -> None:
+    async def story(world: DeviceWorld) -> None:
+        await begin(world)
+        await claimed_leaf(world)
+        settled = {"status": {"managerAdmission": {"state": "Settled"}}}
+        await world.admin.patch_merge(f"{LEAVES}/leaf-1", settled, subresource="status")
+        await world.stop()
+        await world.start(NEWER)
+
+        async def is_newer() -> bool:
+            return await image(world, NETWORK_ACCOUNT) == NEWER.worker_image
+
+        await world.until(is_newer, what="the template is the new one", timeout_s=60.0)
+
+    in_device_world(story)
