@@ -80,7 +80,9 @@ def judged(
     problem = next(_gate(after, leaf.completion_time, campaign, target), "")
     if problem:
         return Open("PostMutationHealthGate", problem)
-    since = max(soaking_since or after.now, leaf.completion_time)
+    # The Node remembers an outage between two looks, as while no manager ran.
+    ready = after.node.ready.transition if after.node is not None and after.node.ready is not None else None
+    since = max(soaking_since or after.now, leaf.completion_time, ready or leaf.completion_time)
     until = since + timedelta(seconds=soak_s(campaign, target))
     if soaking_since is None or after.now < until:
         return Soaking(since, until)

@@ -17,7 +17,7 @@ from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S, conditions_hash, 
 from gitops_ctl.fleet.trees import moment_at
 from gitops_ctl.topology.identity_plan import Claim
 
-_ANY: Final = Rules()
+_ANY: Final = Rules(require_complete=False)
 """No requirement of a plan: origin, time and form only."""
 FINISHED: Final = ("Succeeded", "Cancelled")
 """Phases of a campaign that asks for no evidence any more; one that Failed still settles what was claimed, and needs it (13.7)."""
@@ -156,7 +156,7 @@ def accepted_sample(
 ) -> JsonObject:
     """The sample to hold as accepted: a newer one whose origin, time and form are beyond doubt, else the one that was.
 
-    What a plan requires of it (interfaces, headroom, neighbours) is judged where it is needed; one that has aged stays and proves nothing.
+    What a plan requires of it (completeness, interfaces, headroom, neighbours) is judged where it is needed; one that has aged stays and proves nothing.
     """
     if not sample or not is_newer_sample(accepted, sample):
         return accepted

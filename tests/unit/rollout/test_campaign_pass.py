@@ -1,6 +1,7 @@
 """A campaign goes its way pass by pass: approval, canaries, pause, waves, and what stops it (rollouts.md, sections 9.1 and 11.2)."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -362,3 +363,27 @@ async def test_the_recovery_of_a_tombstone_ends_so_that_another_can_follow(campa
     said(campaign, ("network-author", "change-approver"))
     await campaign.once()
     assert campaign.status["recoveries"][0]["state"] == "Settled"
+
+
+async def test_an_outage_that_no_pass_saw_starts_the_soak_anew(campaign: Campaign) -> None:
+    await campaign.once()
+    await campaign.upgrade("edge-1")
+    await campaign.settle("edge-1", 50)
+    node = campaign.world.tree(NODES, "edge-1", "")
+    for condition in node["status"]["conditions"]:
+        condition["lastTransitionTime"] = condition["lastHeartbeatTime"]
+    campaign.world.put(NODES, node)
+    for seconds, phase in ((59, "Soaking"), (1, "Succeeded")):
+        campaign.later(seconds)
+        await campaign.once()
+        assert campaign.phases()["edge-1"] == phase
+
+
+@pytest.mark.parametrize("jump_s", [-3600, 3600])
+async def test_a_jump_of_the_managers_clock_ends_no_soak(campaign: Campaign, jump_s: int) -> None:
+    await campaign.once()
+    await campaign.upgrade("edge-1")
+    await campaign.settle("edge-1", 1)
+    campaign.world.clock.wall_offset += timedelta(seconds=jump_s)
+    await campaign.once()
+    assert (campaign.reason("edge-1"), campaign.reserved) == ("PostMutationHealthGate", ["edge-1"])

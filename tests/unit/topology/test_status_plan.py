@@ -313,11 +313,11 @@ def test_a_sample_of_the_proven_worker_is_accepted_once_and_a_newer_one_replaces
         {"workerPodUID": "pod-uid-0"},
         {"producerRevision": "sha256:0"},
         {"deviceIdentityHash": device_identity_hash("foc-other")},
-        {"complete": False, "unknownReason": "timeout"},
+        {"complete": False},
         {"collectionStartedAt": "2026-01-01T00:00:00Z"},
         {"interfaces": [{"name": "x", "operUp": True}, {"name": "x", "operUp": False}]},
     ],
-    ids=["pod", "revision", "chassis", "incomplete", "slow", "ambiguous"],
+    ids=["pod", "revision", "chassis", "incomplete without a reason", "slow", "ambiguous"],
 )
 def test_a_doubtful_sample_leaves_the_accepted_one(members: Any) -> None:
     story = Story().settle()
@@ -373,3 +373,10 @@ def test_seconds_left_count_to_a_third_of_the_limit() -> None:
     assert seconds_left(observed, now=NOW + timedelta(seconds=400), freshness_s=300) == 0
     assert seconds_left(observed, now=NOW - timedelta(hours=1), freshness_s=300) == 100
     assert seconds_left({}, now=NOW, freshness_s=300) == 100
+
+
+def test_an_incomplete_sample_is_accepted_and_left_to_the_plan() -> None:
+    story = Story().settle()
+    accepted(story, sample(story))
+    partial = sample(story, 2, complete=False, unknownReason="timeout")
+    assert accepted(story, partial) == partial
