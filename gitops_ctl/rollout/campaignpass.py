@@ -11,6 +11,7 @@ from types import MappingProxyType
 from typing import Final
 
 from gitops_ctl.core.conditions import listed
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, object_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
@@ -35,6 +36,7 @@ from gitops_ctl.rollout.invalidation import invalidate
 from gitops_ctl.rollout.leafcontrol import push_control
 from gitops_ctl.rollout.leafplan import LeafPlan, account_of, leaf_path
 from gitops_ctl.rollout.ports import Ports
+from gitops_ctl.rollout.preflight import before_approval
 from gitops_ctl.rollout.progress import (
     Phase,
     Standing,
@@ -242,7 +244,12 @@ class CampaignPass:
             await self._fence_all(Revocation.APPROVAL)
             found = await self._looked_after()
         reason = REVOKED if judgement.reason == REVOKED else ""
-        standing = Standing(Phase.AWAITING_APPROVAL, self._over(found), judgement.message, reason, approved=False)
+        campaign, seen = self._campaign, self._ports.seen_device
+        targets = [
+            before_approval(one, seen(NamespacedName(campaign.namespace, one.device_name)), campaign)
+            for one in self._over(found)
+        ]
+        standing = Standing(Phase.AWAITING_APPROVAL, targets, judgement.message, reason, approved=False)
         return self._passed(standing, list(found.values()))
 
     async def _looked_after(self) -> dict[str, Stepped]:

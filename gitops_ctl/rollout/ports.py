@@ -6,8 +6,9 @@ from urllib.parse import quote
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
-from gitops_ctl.fleet.device import device_of
+from gitops_ctl.fleet.device import Device, device_of
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
 from gitops_ctl.fleet.node import node_of
 from gitops_ctl.fleet.policy import FleetPolicy
@@ -36,6 +37,7 @@ class Ports:
         new_id: 32 lower-case hex characters, new at each call.
         fleet: see `LookAtFleet`.
         secrets: the source Secrets that the campaign names, by name: metadata and the keys `allowed*`, read live.
+        seen_device: a device by the informers, for what is only shown; None when it is gone.
         ledger_size: of the ledger as it was seen last.
     """
 
@@ -44,6 +46,7 @@ class Ports:
     new_id: Callable[[], str]
     fleet: LookAtFleet
     secrets: Callable[[CampaignState], Awaitable[Mapping[str, SourceSecret]]]
+    seen_device: Callable[[NamespacedName], Device | None]
     ledger_size: LedgerSize = field(default_factory=LedgerSize)
 
     @property

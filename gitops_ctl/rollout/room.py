@@ -86,7 +86,7 @@ class RolloutRoom:
         withdrawn: Withdrawn | None = None,
     ) -> None:
         """`read` gives the documents of a revision below a folder, `read_file` the bytes of a file, both from any thread."""
-        self._client, self._options = client, options
+        self._client, self._options, self._inventory = client, options, inventory
         self.rollouts: Informer[SeenRollout] = Informer(client, ROLLOUT, trim=seen_rollout, timing=options.timing)
         self.rollouts.cache.add_index(BY_DEVICE, _devices_of)
         self.rollouts.cache.add_index(BY_SECRET, _secrets_of)
@@ -111,7 +111,7 @@ class RolloutRoom:
             )
         )
         self.proposals: Informer[JsonObject] = Informer(client, PROPOSAL, trim=without_managers, timing=options.timing)
-        self.desk = ProposalDesk(self._desk_ports(declared, read_file, inventory))
+        self.desk = ProposalDesk(self._desk_ports(declared, read_file))
         self._needed = asyncio.Event()
         self.rollouts.add_handler(self._rollout_changed, rescue=self.queue.add)
         self.leaves.add_handler(self._leaf_changed)
@@ -185,6 +185,7 @@ class RolloutRoom:
             new_id=self._options.new_id,
             fleet=self.book.look,
             secrets=secrets_by,
+            seen_device=self._device,
         )
 
     def _planning(self) -> PlanningPorts:
@@ -193,16 +194,16 @@ class RolloutRoom:
 
         return PlanningPorts(self._client, self._client.clock, policy, self.book.for_planning, self.source_secrets)
 
-    def _desk_ports(self, declared: DeclaredReader, read_file: ReadFile, inventory: Inventory) -> DeskPorts:
-        def device(key: NamespacedName) -> Device | None:
-            found = inventory.read(key)
-            return found[0] if found is not None else None
+    def _device(self, key: NamespacedName) -> Device | None:
+        found = self._inventory.read(key)
+        return found[0] if found is not None else None
 
+    def _desk_ports(self, declared: DeclaredReader, read_file: ReadFile) -> DeskPorts:
         return DeskPorts(
             client=self._client,
             declared=declared.of,
             read_file=read_file,
-            device=device,
+            device=self._device,
             stored=self.proposals.cache.get,
             is_seen=lambda: self.proposals.usable,
             preflight_s=self._options.intervals.preflight_s,

@@ -31,6 +31,7 @@ from gitops_ctl.rollout.ledger_arithmetic import (
 from gitops_ctl.rollout.ledger_transitions import Acquisition
 from gitops_ctl.rollout.lock import LockClaim
 from gitops_ctl.rollout.planned import DRAIN
+from gitops_ctl.rollout.preflight import preflight_refusal
 from gitops_ctl.rollout.problem import Problem
 from gitops_ctl.rollout.problem import Reason as ProblemReason
 from gitops_ctl.rollout.refusal import Reason, Refusal
@@ -139,7 +140,7 @@ def admissible(facts: Facts, *, begun: CampaignState, target: Target) -> Valid |
     found = validated(facts, begun=begun, target=target)
     if isinstance(found, Refusal):
         return found
-    return _preflight(found) or no_workloads(facts, target) or found
+    return preflight_refusal(found.device, found.campaign, target.device_name) or no_workloads(facts, target) or found
 
 
 def no_workloads(facts: Facts, target: Target) -> Refusal | None:
@@ -351,34 +352,3 @@ def _fleet(facts: Facts, campaign: CampaignState, record: PolicyRecord) -> Fleet
 def _with_own(members: Sequence[Member], own: Member) -> Iterator[Member]:
     yield from (member for member in members if member.device_uid != own.device_uid)
     yield own
-
-
-def _preflight(valid: Valid) -> Refusal | None:
-    name = valid.target.device_name
-    found = valid.device.preflight_of(valid.campaign.uid)
-    if found is None or found.plan_hash != valid.campaign.plan_hash:
-        return Refusal(Reason.PREFLIGHT, f"the preflight of {name} for this plan has not been done yet")
-    if found.result in {"Passed", "Warned"}:
-        return None
-    failed = [check for check in found.checks if check.status in {"Fail", "Unknown"}]
-    text = f"the preflight of {name} failed: " + (
-        listed([f"{one.name} ({one.message})" for one in failed]) or "no check"
-    )
-    return Refusal(Reason.PREFLIGHT, text, check=preflight_word(failed[0].name) if failed else "")
-
-
-def preflight_word(check: str) -> str:
-    """The reason that a failed check of the preflight stands for (9.4); its own name where several share it."""
-    return _PREFLIGHT_WORDS.get(check, check)
-
-
-_PREFLIGHT_WORDS: Final = {
-    "Netconf": "NetconfUnavailable",
-    "Gnoi": "GnoiUnavailable",
-    "Source": "SourceUnreachable",
-    "Spool": "SpoolFull",
-    "FlashSpace": "FlashSpaceInsufficient",
-    "InstallMode": "NotInstallMode",
-    "Quiescent": "DeviceNotQuiescent",
-    "SavedConfiguration": "UnsavedConfiguration",
-}

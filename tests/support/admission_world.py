@@ -14,8 +14,9 @@ from gitops_ctl.api.ciscodevice import CiscoDevice
 from gitops_ctl.api.crd import crd_of
 from gitops_ctl.api.rollout import IOSXESoftwareRollout
 from gitops_ctl.api.softwareupgrade import IOSXESoftwareUpgrade
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.moment import to_rfc3339
-from gitops_ctl.fleet.device import device_of
+from gitops_ctl.fleet.device import Device, device_of
 from gitops_ctl.fleet.identity import device_identity_hash
 from gitops_ctl.fleet.ledger import Ledger, decode_ledger, encode_ledger
 from gitops_ctl.fleet.node import node_of
@@ -277,7 +278,11 @@ class AdmissionWorld:
         async def secrets(_campaign: CampaignState) -> Mapping[str, SourceSecret]:
             return self.secrets
 
-        return Ports(client, self.clock, lambda: f"{next(self._ids):032x}", self._fleet, secrets)
+        return Ports(client, self.clock, lambda: f"{next(self._ids):032x}", self._fleet, secrets, self._seen_device)
+
+    def _seen_device(self, key: NamespacedName) -> Device | None:
+        tree = self.api.store.get(DEVICES, (key.namespace, key.name))
+        return None if tree is None else device_of(tree)
 
     def _fleet(self, policy: Any, ages: Any) -> Any:
         if self.unseen:

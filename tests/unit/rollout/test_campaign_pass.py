@@ -387,3 +387,30 @@ async def test_a_jump_of_the_managers_clock_ends_no_soak(campaign: Campaign, jum
     campaign.world.clock.wall_offset += timedelta(seconds=jump_s)
     await campaign.once()
     assert (campaign.reason("edge-1"), campaign.reserved) == ("PostMutationHealthGate", ["edge-1"])
+
+
+@pytest.mark.parametrize(
+    ("check", "reason"),
+    [
+        ("Netconf", "NetconfUnavailable"),
+        ("Gnoi", "GnoiUnavailable"),
+        ("Gnoi", "NotProvisioned"),
+        ("Source", "SourceUnreachable"),
+        ("Source", "SourceDigestMismatch"),
+        ("Spool", "SpoolFull"),
+        ("FlashSpace", "FlashSpaceInsufficient"),
+        ("InstallMode", "NotInstallMode"),
+        ("Quiescent", "DeviceNotQuiescent"),
+        ("SavedConfiguration", "UnsavedConfiguration"),
+    ],
+)
+async def test_before_the_approval_each_target_shows_its_preflight(campaign: Campaign, check: str, reason: str) -> None:
+    world = campaign.world
+    (passed,) = world.tree(DEVICES, "edge-1")["status"]["preflight"]
+    checks = [{"name": check, "status": "Fail", "message": f"{reason}: as the worker saw it"}]
+    world.change(DEVICES, "edge-1", "status", "preflight", to=[{**passed, "result": "Failed", "checks": checks}])
+    world.change(DEVICES, "edge-2", "status", "preflight", to=None)
+    world.change(ROLLOUTS, "spring", "status", "approval", to=None)
+    await campaign.once()
+    assert set(campaign.phases().values()) == {"Planned"}
+    assert [campaign.reason(name) for name in campaign.phases()] == [reason, "PreflightPending", "PreflightPassed"]
