@@ -13,9 +13,6 @@ from gitops_ctl.core.jsonvalue import JsonObject, bool_at, int_at, object_at, ob
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.trees import moment_at, part_at, strings_at, texts_at
 
-BEFORE_ACTIVATION: Final = frozenset(
-    {"Pending", "Resolving", "Staging", "Transferring", "TransferInterrupted", "Validating"}
-)
 FROM_ACTIVATION_ON: Final = frozenset({"Activating", "AwaitingReachability", "Verifying", "RollingBack"})
 FAILED: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout", "Cancelled"})
 SUCCEEDED: Final = frozenset({"Succeeded", "Prepared", "PreparedInvalidated", "StagedForNextBoot"})

@@ -23,7 +23,6 @@ REGION: Final = "topology.kubernetes.io/region"
 ZONE: Final = "topology.kubernetes.io/zone"
 IMAGE_FAMILY: Final = "operations.cisco.vk/image-family"
 COHORT: Final = "operations.cisco.vk/qualification-cohort"
-DRAIN_SAFE: Final = "operations.cisco.vk/drain-safe"
 CAMPAIGN_UID: Final = "topology.cisco.vk/campaign-uid"  # label and annotation of a leaf
 PURPOSE: Final = "cisco.vk/purpose"
 PURPOSE_IMAGE_SOURCE: Final = "software-image-source"
@@ -45,14 +44,12 @@ TYPE_VIRTUAL: Final = "virtual-kubelet"
 # Annotations of the policy and the ledger ConfigMap (6.2).
 MANAGED_POLICY: Final = "topology.cisco.vk/managed-policy"
 ADMISSION_POLICY_PREFIX: Final = "topology.cisco.vk/admission-policy-prefix"
-ADMISSION_CONTRACT_VERSION: Final = "topology.cisco.vk/admission-contract-version"
 APP_HOSTING_ACCOUNT: Final = "topology.cisco.vk/app-hosting-service-account"
 NETWORK_MANAGEMENT_ACCOUNT: Final = "topology.cisco.vk/network-management-service-account"
 CONFIG_LEASE_NAMESPACE: Final = "topology.cisco.vk/config-lease-namespace"
 LEDGER_UID: Final = "topology.cisco.vk/ledger-uid"  # also on a leaf
 MANAGED_LEDGER: Final = "topology.cisco.vk/managed-ledger"
 POLICY_KEY: Final = "policy.json"
-GRAPH_KEY: Final = "graph.json"
 LEDGER_KEY: Final = "ledger.json"
 
 # Annotations of a Node, and of a leaf where they say so (6.2).
@@ -72,15 +69,10 @@ APP_WORKER_POD_UID: Final = "topology.cisco.vk/app-worker-pod-uid"  # also on a 
 NETWORK_WORKER_USERNAME: Final = "topology.cisco.vk/network-worker-username"  # also on a leaf
 NETWORK_WORKER_POD_NAME: Final = "topology.cisco.vk/network-worker-pod-name"  # also on a leaf
 NETWORK_WORKER_POD_UID: Final = "topology.cisco.vk/network-worker-pod-uid"  # also on a leaf
-LEGACY_HANDOFF: Final = "topology.cisco.vk/legacy-handoff"
-CORDON_DEVICE_UID: Final = "topology.cisco.vk/app-hosting-cordon-device-uid"
-DRAIN_CORDON_OWNER: Final = "ops.cisco.vk/drain-cordon-owner"
-DRAIN_TAINT_OWNER: Final = "ops.cisco.vk/drain-taint-owner"
 
 # Annotations of a CiscoDevice (6.2).
 ADOPT_NODE_UID: Final = "topology.cisco.vk/adopt-node-uid"
 APPROVE_RECLASSIFICATION: Final = "topology.cisco.vk/approve-reclassification-from"
-REQUEST_LEGACY_HANDOFF: Final = "topology.cisco.vk/request-legacy-handoff"
 
 # Annotations of a leaf only (6.2).
 CAMPAIGN_NAMESPACE: Final = "topology.cisco.vk/campaign-namespace"
@@ -101,7 +93,6 @@ MAINTENANCE_MEMBERS: Final = (
 """What a request for maintenance says, each behind MAINTENANCE."""
 LEASE_PURPOSE: Final = "topology.cisco.vk/lease-purpose"
 LEASE_NODE_HEARTBEAT: Final = "node-heartbeat"
-LEASE_CONFIG_FAMILY: Final = "config-family"
 LEASE_MUTATION: Final = "device-mutation"
 
 # Workers (6.2, 17.2).
@@ -127,8 +118,6 @@ HOLDER_UPGRADE: Final = "software-upgrade/"  # and the UID of the leaf
 HOLDER_DRAIN: Final = "software-drain/"  # and the UID of the leaf
 HOLDER_WRITE: Final = "device-write/"
 LONGEST_LEASE_S: Final = 7 * 86400 + 26 * 3600
-APP_HOSTING_SUFFIX: Final = "-app-hosting"
-NETWORK_MANAGEMENT_SUFFIX: Final = "-network-management"
 
 # Conditions of Nodes, devices and leaves (5.3, 6.3, 17.1, 4.3).
 MANAGED_WRITER: Final = "CiscoVirtualKubeletManagedReady"
@@ -149,7 +138,6 @@ PROTOCOL: Final = "rollout-v1"
 PROTOCOL_PACING: Final = "rollout-byte-pacing-v1"
 PROTOCOL_EVIDENCE: Final = "rollout-network-evidence-v1"
 PROTOCOL_STAGED: Final = "rollout-staged-activation-v1"
-PROTOCOL_DRAIN: Final = "pdb-drain-v1"
 EXECUTION_MODEL: Final = "AtMostOnceV1"
 
 # ---- Choices of ours: the reference may define each of these differently (24.1, decisions 4 to 17) ----
@@ -157,8 +145,6 @@ EXECUTION_MODEL: Final = "AtMostOnceV1"
 PREPARED_UPGRADE_UID: Final = "topology.cisco.vk/prepared-upgrade-uid"  # decision 4: UID of the leaf that prepared
 PREPARED_RECEIPT_HASH: Final = "topology.cisco.vk/prepared-receipt-hash"  # decision 4: the receipt that is activated
 ACTIVATION_HASH: Final = "topology.cisco.vk/activation-authorization-hash"  # decision 4: what was authorised
-DRAIN_SESSION: Final = "ops.cisco.vk/drain-session"  # decision 5: annotation of a drained Pod
-DRAIN_PROTECTION: Final = "ops.cisco.vk/drain-protection"  # decision 5: finalizer of a drained Pod
 MUTATION_LEASE: Final = "device-disruptive-mutation"  # decision 6: also the last part of what the suffix is made from
 PROTECTION_REASONS: Final = ("CriticalService", "SingletonPath")  # decision 7: no other reason is accepted
 POLICY_SEMANTIC_MEMBERS: Final = (

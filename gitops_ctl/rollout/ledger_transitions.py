@@ -5,14 +5,13 @@ the answer is the next ledger, the same ledger when that was done before, or a r
 reservation, because the same reservation id is used again after a release: a late clean-up or grant never hits a later acquisition.
 A removal leaves a fence, so that a Reserve of the same acquisition that is still on its way is refused.
 
-Drain data is understood and guarded here although no drain is run yet: a record that has it can be released only by the proof for it.
+No drain is run, so the rows of a drain are not here: a record with drain data is somebody else's, and nothing grants or releases it.
 """
 
 import dataclasses
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from gitops_ctl.fleet.forms import is_uuid4
 from gitops_ctl.fleet.ledger import Ledger, ReleaseFence, Reservation, State
 from gitops_ctl.rollout.refusal import Reason, Refusal
 
@@ -54,14 +53,6 @@ class Attested:
     child_uid: str
 
 
-@dataclass(frozen=True, slots=True)
-class Recovered:
-    """Proof that the workloads of a drained device run again, together with outcome and health."""
-
-    child_uid: str
-    token: str
-
-
 def acquisition_of(record: Reservation) -> Acquisition:
     """The acquisition that made the record."""
     return Acquisition(record.id, record.policy_epoch, record.topology_lock_id)
@@ -86,53 +77,6 @@ def _foreign_child(ledger: Ledger, record: Reservation, child_uid: str) -> Refus
                 record, f"cannot take leaf {child_uid}, which {other.child_namespace}/{other.child_name} has"
             )
     return None
-
-
-def begin_drain(  # noqa: PLR0913  each is a guard of the row
-    ledger: Ledger, which: Acquisition, *, ledger_uid: str, child_uid: str, token: str, started_at: str, revision: int
-) -> Ledger | Refusal:
-    """BeginDrain: Bound to Draining under a session token (a UUIDv4); the same token again changes nothing."""
-    record = _guarded(ledger, which, ledger_uid=ledger_uid, child_uid=child_uid, revision=revision)
-    if isinstance(record, Refusal):
-        return record
-    if not is_uuid4(token):
-        return _refused(record, "cannot be drained: the session token is no UUIDv4")
-    if record.state is State.DRAINING and (record.drain_session_token, record.drain_started_at) == (token, started_at):
-        return ledger
-    if record.state is not State.BOUND or record.drain_session_token:
-        return _refused(record, "cannot begin a drain")
-    return _with(
-        ledger,
-        record,
-        state=State.DRAINING,
-        drain_session_token=token,
-        drain_started_at=started_at,
-        control_revision=revision,
-    )
-
-
-def promote_drain(
-    ledger: Ledger, which: Acquisition, *, child_uid: str, token: str, completed_at: str
-) -> Ledger | Refusal:
-    """PromoteDrain: Draining to Granted with the completion, which is not before the start."""
-    record = _record(ledger, which, child_uid)
-    if isinstance(record, Refusal):
-        return record
-    if not token or record.drain_session_token != token:
-        return _refused(record, "is not drained under this session token")
-    if record.state is State.GRANTED and record.drain_completed_at == completed_at:
-        return ledger
-    if record.state is not State.DRAINING:
-        return _refused(record, "is not draining")
-    if _instant(completed_at) < _instant(record.drain_started_at):
-        return _refused(record, f"cannot have been drained at {completed_at}, before {record.drain_started_at}")
-    return _with(ledger, record, state=State.GRANTED, drain_completed_at=completed_at)
-
-
-def _instant(text: str) -> tuple[str, str]:
-    """Orders canonical UTC times, whose fraction is trimmed: `…00Z` is before `…00.5Z`."""
-    seconds, _, fraction = text.removesuffix("Z").partition(".")
-    return seconds, fraction
 
 
 def grant(ledger: Ledger, which: Acquisition, *, ledger_uid: str, child_uid: str, revision: int) -> Ledger | Refusal:
@@ -228,20 +172,6 @@ def settle(ledger: Ledger, which: Acquisition, *, proof: Settled) -> Ledger | Re
     return _removed(ledger, record)
 
 
-def settle_drained_reservation(ledger: Ledger, which: Acquisition, *, proof: Recovered) -> Ledger | Refusal:
-    """SettleDrainedReservation: outcome, health and workloads are proven; also before the ledger knew of the drain."""
-    if ledger.get(which.reservation_id) is None:
-        return _fenced(ledger, which, token=proof.token, child_uid=proof.child_uid)
-    record = _record(ledger, which, proof.child_uid)
-    if isinstance(record, Refusal):
-        return record
-    bare = record.state is State.BOUND and not record.drain_session_token
-    drained = record.state in {State.DRAINING, State.GRANTED, State.REVOKED}
-    if not bare and not (drained and proof.token and record.drain_session_token == proof.token):
-        return _refused(record, "is not of this drain session")
-    return _removed(ledger, record, token=proof.token)
-
-
 def settle_by_attestation(ledger: Ledger, which: Acquisition, *, proof: Attested) -> Ledger | Refusal:
     """SettleByAttestation: the device is retired by two persons; a record that is gone only gets its fence."""
     if ledger.get(which.reservation_id) is None:
@@ -294,24 +224,16 @@ def _with(ledger: Ledger, record: Reservation, **changes: object) -> Ledger:
     return ledger if changed == record else dataclasses.replace(ledger, reservations=records)
 
 
-def _removed(ledger: Ledger, record: Reservation, *, token: str = "") -> Ledger:
+def _removed(ledger: Ledger, record: Reservation) -> Ledger:
     records = tuple(one for one in ledger.reservations if one.id != record.id)
-    token = token or record.drain_session_token
-    return _fenced(
-        dataclasses.replace(ledger, reservations=records),
-        acquisition_of(record),
-        token=token,
-        child_uid=record.child_uid if token else "",
-    )
+    return _fenced(dataclasses.replace(ledger, reservations=records), acquisition_of(record))
 
 
-def _fenced(ledger: Ledger, which: Acquisition, *, token: str = "", child_uid: str = "") -> Ledger:
+def _fenced(ledger: Ledger, which: Acquisition) -> Ledger:
     fence = ReleaseFence(
         reservation_id=which.reservation_id,
         policy_epoch=which.policy_epoch,
         topology_lock_id=which.lock_id,
-        drain_session_token=token,
-        drain_child_uid=child_uid,
     )
     return ledger if ledger.last_release_fence == fence else dataclasses.replace(ledger, last_release_fence=fence)
 

@@ -21,7 +21,6 @@ class Reason(enum.StrEnum):
     SOURCES_INVALID = "SourcesInvalid"
     SOURCE_SECRET_INVALID = "SourceSecretInvalid"  # noqa: S105  a reason
     SOURCE_AMBIGUOUS = "SourceAmbiguous"
-    DEVICE_UNREADABLE = "DeviceUnreadable"
     OUTSIDE_FLEET = "OutsideFleet"
     RETIRED = "DeviceRetired"
     DRIVER_UNSUPPORTED = "DriverUnsupported"

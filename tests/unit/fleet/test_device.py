@@ -3,16 +3,17 @@
 import copy
 import dataclasses
 from datetime import UTC, datetime
+from typing import get_args
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from gitops_ctl.api.softwareupgrade import UpgradePhase
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import LOCK_ACTIVE, WorkerRevision, device_of, lock_of
 from gitops_ctl.fleet.leaf import (
     ACTIVATIONS,
-    BEFORE_ACTIVATION,
     FAILED,
     FROM_ACTIVATION_ON,
     STAGES,
@@ -297,9 +298,10 @@ def test_evidence_fields_are_read_on_every_protocol_also_in_part():
 
 
 def test_phases_are_sorted_by_what_they_mean():
-    assert BEFORE_ACTIVATION.isdisjoint(FROM_ACTIVATION_ON | TERMINAL)
+    assert FROM_ACTIVATION_ON.isdisjoint(TERMINAL)
     assert FAILED.isdisjoint(SUCCEEDED)
-    assert len(BEFORE_ACTIVATION | FROM_ACTIVATION_ON | TERMINAL) == 20
+    before = {"Pending", "Resolving", "Staging", "Transferring", "TransferInterrupted", "Validating"}
+    assert set(get_args(UpgradePhase)) ^ (FROM_ACTIVATION_ON | TERMINAL) == before
     assert set(STAGES) > ACTIVATIONS
 
 

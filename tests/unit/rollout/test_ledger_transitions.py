@@ -9,21 +9,17 @@ from gitops_ctl.fleet.ledger import Ledger, Reservation, State
 from gitops_ctl.rollout.ledger_transitions import (
     Acquisition,
     Attested,
-    Recovered,
     Settled,
     Unclaimed,
     acquisition_of,
-    begin_drain,
     bind_child,
     fence_unbound_acquisition,
     grant,
-    promote_drain,
     release_unclaimed_at_epoch,
     revoke,
     revoke_unclaimed_at_epoch,
     settle,
     settle_by_attestation,
-    settle_drained_reservation,
 )
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from tests.support.ledger import LEDGER_UID, a_record, again, done, empty, fence_of, refused, with_records
@@ -50,10 +46,6 @@ def drained(state: State) -> Reservation:
 
 CALLS: dict[str, Callable[[Ledger, Acquisition], Ledger | Refusal]] = {
     "bind": lambda ledger, which: bind_child(ledger, which, child_uid=LEAF),
-    "begin-drain": lambda ledger, which: begin_drain(
-        ledger, which, ledger_uid=LEDGER_UID, child_uid=LEAF, token=TOKEN, started_at=START, revision=0
-    ),
-    "promote-drain": lambda ledger, which: promote_drain(ledger, which, child_uid=LEAF, token=TOKEN, completed_at=END),
     "grant": lambda ledger, which: grant(ledger, which, ledger_uid=LEDGER_UID, child_uid=LEAF, revision=0),
     "revoke": lambda ledger, which: revoke(ledger, which, child_uid=LEAF, revision=1),
     "revoke-unclaimed": lambda ledger, which: revoke_unclaimed_at_epoch(
@@ -62,25 +54,21 @@ CALLS: dict[str, Callable[[Ledger, Acquisition], Ledger | Refusal]] = {
     "release": lambda ledger, which: release_unclaimed_at_epoch(ledger, which, proof=Unclaimed(LEAF)),
     "fence": fence_unbound_acquisition,
     "settle": lambda ledger, which: settle(ledger, which, proof=Settled(LEAF)),
-    "settle-drained": lambda ledger, which: settle_drained_reservation(ledger, which, proof=Recovered(LEAF, TOKEN)),
     "attest": lambda ledger, which: settle_by_attestation(ledger, which, proof=Attested(LEAF)),
 }
 GONE = "removed"
 R, B, D, G, V = State.RESERVED, State.BOUND, State.DRAINING, State.GRANTED, State.REVOKED
 ROWS: dict[str, dict[State, State | str]] = {
     "bind": {R: B, B: B, D: D, G: G, V: V},
-    "begin-drain": {B: D, D: D},
-    "promote-drain": {D: G},
     "grant": {B: G, G: G},
     "revoke": {R: V, B: V, G: V, V: V},
     "revoke-unclaimed": {B: V, G: V, V: V},
     "release": {R: GONE, V: GONE},
     "fence": {R: GONE},
     "settle": {G: GONE, V: GONE},
-    "settle-drained": {B: GONE, D: GONE},
     "attest": {B: GONE, G: GONE, V: GONE},
 }
-LEAVES_A_FENCE = {"release", "fence", "settle", "settle-drained", "attest"}
+LEAVES_A_FENCE = {"release", "fence", "settle", "attest"}
 
 
 @pytest.mark.parametrize("state", list(State), ids=str)
@@ -187,71 +175,6 @@ def test_an_unclaimed_revocation_takes_the_same_revision_and_no_lower_one() -> N
 def test_a_revoked_record_is_released_only_with_proof_about_its_leaf() -> None:
     refused(release_unclaimed_at_epoch(with_records(record_in(V)), WHICH, proof=None), Reason.TRANSITION)
     assert done(release_unclaimed_at_epoch(with_records(record_in(R)), WHICH, proof=None)).reservations == ()
-
-
-@pytest.mark.parametrize("token", ["", "not-a-uuid", TOKEN.replace("-4", "-1"), TOKEN.upper()])
-def test_a_drain_begins_under_a_random_uuid(token: str) -> None:
-    answer = begin_drain(
-        with_records(record_in(B)),
-        WHICH,
-        ledger_uid=LEDGER_UID,
-        child_uid=LEAF,
-        token=token,
-        started_at=START,
-        revision=0,
-    )
-
-    refused(answer, Reason.TRANSITION)
-
-
-def test_a_drain_that_runs_takes_no_second_session_and_no_older_control() -> None:
-    other = TOKEN.replace("0f", "1f", 1)
-    ledger = with_records(record_in(D, control_revision=2))
-
-    for token, revision in ((other, 2), (TOKEN, 1)):
-        answer = begin_drain(
-            ledger, WHICH, ledger_uid=LEDGER_UID, child_uid=LEAF, token=token, started_at=START, revision=revision
-        )
-        refused(answer, Reason.TRANSITION)
-    refused(promote_drain(ledger, WHICH, child_uid=LEAF, token=other, completed_at=END), Reason.TRANSITION)
-
-
-@pytest.mark.parametrize(
-    ("completed", "works"),
-    [
-        (START, True),
-        ("2026-03-01T02:00:00.000000001Z", True),
-        ("2026-03-01T01:59:59.999999999Z", False),
-    ],
-)
-def test_a_drain_is_not_complete_before_it_began(completed: str, works: bool) -> None:
-    answer = promote_drain(with_records(record_in(D)), WHICH, child_uid=LEAF, token=TOKEN, completed_at=completed)
-
-    if works:
-        assert done(answer).reservations[0].drain_completed_at == completed
-    else:
-        refused(answer, Reason.TRANSITION)
-
-
-def test_a_promoted_drain_is_promoted_again_only_with_the_same_completion() -> None:
-    ledger = with_records(drained(G))
-
-    assert promote_drain(ledger, WHICH, child_uid=LEAF, token=TOKEN, completed_at=END) is ledger
-    refused(promote_drain(ledger, WHICH, child_uid=LEAF, token=TOKEN, completed_at=START), Reason.TRANSITION)
-
-
-@pytest.mark.parametrize("state", [D, G, V], ids=str)
-def test_a_drained_reservation_is_settled_under_its_own_session_and_the_fence_names_it(state: State) -> None:
-    ledger = with_records(drained(state) if state is not D else record_in(D))
-
-    refused(
-        settle_drained_reservation(ledger, WHICH, proof=Recovered(LEAF, TOKEN.replace("0f", "1f", 1))),
-        Reason.TRANSITION,
-    )
-    settled = done(settle_drained_reservation(ledger, WHICH, proof=Recovered(LEAF, TOKEN)))
-    assert settled.last_release_fence == dataclasses.replace(
-        fence_of(WHICH), drain_session_token=TOKEN, drain_child_uid=LEAF
-    )
 
 
 def test_only_the_last_release_is_kept() -> None:
