@@ -1,5 +1,5 @@
 # Whoever runs a Pod under an account of the device workers gets that account's token.  So the Deployments are the manager's, and what is
-# below them is made by the controllers of Kubernetes.
+# below them is made by the controllers of Kubernetes; nobody gives such a Pod another image or a further container.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -21,8 +21,8 @@ spec:
         resources: [jobs]
       - apiGroups: [""]
         apiVersions: ["*"]
-        operations: [CREATE]
-        resources: [pods]
+        operations: [CREATE, UPDATE]
+        resources: [pods, pods/ephemeralcontainers]
       - apiGroups: [""]
         apiVersions: ["*"]
         operations: [CREATE, UPDATE]
@@ -32,9 +32,10 @@ spec:
       expression: >-
         request.resource.resource == 'pods' ? has(dyn(object).spec.serviceAccountName) :
         has(dyn(object).spec.template) && has(dyn(object).spec.template.spec.serviceAccountName)
-    - name: the-template-changes
+    - name: what-runs-changes
       expression: >-
-        oldObject == null || dyn(object).spec.template.spec != dyn(oldObject).spec.template.spec
+        oldObject == null || (request.resource.resource == 'pods' ? dyn(object).spec != dyn(oldObject).spec :
+        dyn(object).spec.template.spec != dyn(oldObject).spec.template.spec)
   variables:
     - name: account
       expression: >-

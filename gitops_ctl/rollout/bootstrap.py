@@ -5,6 +5,7 @@ empty and bound to nothing, which the next pass finds and binds.  Once the annot
 place, is an identity error that only a person may clear: an empty ledger would forget what is reserved.
 """
 
+from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
 
@@ -12,8 +13,9 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.fleet import names
+from gitops_ctl.fleet.forms import is_subdomain
 from gitops_ctl.fleet.ledger import Ledger, decode_ledger, encode_ledger
-from gitops_ctl.fleet.policy import parse_policy
+from gitops_ctl.fleet.policy import FleetPolicy, parse_policy
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerAt, LedgerIdentity, config_map_path, swap, swapped
 from gitops_ctl.rollout.snapshot import PolicyRecord
@@ -38,19 +40,9 @@ def policy_record(tree: JsonObject) -> PolicyRecord:
     subject = f"ConfigMap {text_at(tree, 'metadata', 'namespace')}/{text_at(tree, 'metadata', 'name')}"
     annotations = object_at(tree, "metadata", "annotations")
     policy = parse_policy(text_at(object_at(tree, "data"), names.POLICY_KEY))
-    wanted = {
-        names.MANAGED_POLICY: TRUE,
-        names.APP_HOSTING_ACCOUNT: policy.app_hosting_account,
-        names.NETWORK_MANAGEMENT_ACCOUNT: policy.network_management_account,
-        names.CONFIG_LEASE_NAMESPACE: policy.config_lease_namespace,
-    }
-    for key, value in wanted.items():
-        if annotations.get(key) != value:
-            raise Refused(
-                f"annotation {key} is {annotations.get(key)!r}, the policy needs {value!r}",
-                code=ErrorCode.FLEET_POLICY_INVALID,
-                subject=subject,
-            )
+    problem = next(_mark_problems(tree, policy), "")
+    if problem:
+        raise Refused(problem, code=ErrorCode.FLEET_POLICY_INVALID, subject=subject)
     return PolicyRecord(
         policy=policy,
         name=text_at(tree, "metadata", "name"),
@@ -59,6 +51,23 @@ def policy_record(tree: JsonObject) -> PolicyRecord:
         resource_version=text_at(tree, "metadata", "resourceVersion"),
         ledger_uid=text_at(annotations, names.LEDGER_UID),
     )
+
+
+def _mark_problems(tree: JsonObject, policy: FleetPolicy) -> Iterator[str]:
+    annotations = object_at(tree, "metadata", "annotations")
+    wanted = {
+        names.MANAGED_POLICY: TRUE,
+        names.APP_HOSTING_ACCOUNT: policy.app_hosting_account,
+        names.NETWORK_MANAGEMENT_ACCOUNT: policy.network_management_account,
+        names.CONFIG_LEASE_NAMESPACE: policy.config_lease_namespace,
+    }
+    for key, value in wanted.items():
+        if annotations.get(key) != value:
+            yield f"annotation {key} is {annotations.get(key)!r}, the policy needs {value!r}"
+    if not is_subdomain(text_at(annotations, names.ADMISSION_POLICY_PREFIX)):
+        yield f"annotation {names.ADMISSION_POLICY_PREFIX} must be a DNS subdomain, such as gitops-ctl"
+    if text_at(tree, "metadata", "labels", names.COMPONENT) != names.COMPONENT_POLICY:
+        yield f"label {names.COMPONENT} must be {names.COMPONENT_POLICY}: without it admission does not protect the policy"
 
 
 async def bind(client: KubeClient, *, namespace: str, name: str) -> BoundPolicy:

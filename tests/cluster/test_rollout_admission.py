@@ -72,6 +72,12 @@ from tests.support.rollout_rows import (
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
 
+
+def another_image(bench: Bench) -> dict[str, Any]:
+    (container,) = bench["admin"].get(bench.path("pods", "network-worker")).body["spec"]["containers"]
+    return spec(containers=[{**container, "image": "evil"}])
+
+
 GIT = "sign the change into Git"
 REFUSED: dict[str, Row] = {
     # Authorising fields.
@@ -317,6 +323,16 @@ REFUSED: dict[str, Row] = {
     ),
     "a person runs a Pod as a worker": Row(
         "person", "pods", a_pod("evil", NETWORK), "device-workloads", f"no pods of {AUTHOR}"
+    ),
+    "a person gives a worker another image": Row(
+        "person", "pods/network-worker", another_image, "device-workloads", "reserved"
+    ),
+    "a person puts a container beside a worker": Row(
+        "person",
+        "pods/network-worker/ephemeralcontainers",
+        spec(ephemeralContainers=[{"name": "debug", "image": "evil"}]),
+        "device-workloads",
+        "reserved",
     ),
     "a person makes a Deployment as a worker": Row(
         "person", "deployments", a_deployment(APP), "device-workloads", "reserved"

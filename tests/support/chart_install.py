@@ -31,7 +31,12 @@ _NAMESPACED = {
     "RoleBinding": "/apis/rbac.authorization.k8s.io/v1/namespaces/{}/rolebindings",
 }
 
-_WITHOUT_NAMESPACE = ("gitops-ctl-topology-", "gitops-ctl-device-nodes", "gitops-ctl-device-leases")
+_WITHOUT_NAMESPACE = (
+    "gitops-ctl-topology-",
+    "gitops-ctl-device-nodes",
+    "gitops-ctl-device-foreign-nodes",
+    "gitops-ctl-device-leases",
+)
 """What these policies judge has no namespace, or is in one that is everybody's."""
 
 CHART_LABEL = "tests.example.net/chart"

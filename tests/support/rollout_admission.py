@@ -185,6 +185,7 @@ def _rights(bench: Bench) -> None:
                 "configmaps",
                 "secrets",
                 "pods",
+                "pods/ephemeralcontainers",
                 "serviceaccounts",
                 "serviceaccounts/token",
             ],
@@ -214,7 +215,8 @@ def _rights(bench: Bench) -> None:
 
 def _workers(bench: Bench, control_plane: ControlPlaneHandle, stack: ExitStack) -> None:
     """A Pod for each plane, made by a controller on a Node of its own, and the token that its kubelet gets for it."""
-    assert bench["admin"].post("/api/v1/nodes", {"metadata": {"name": bench.host}}).status == 201
+    host = {"metadata": {"name": bench.host, "labels": {CHART_LABEL: bench.namespace}}}
+    assert bench["admin"].post("/api/v1/nodes", host).status == 201
     for role, account in (("app worker", APP), ("network worker", NETWORK), ("second worker", NETWORK)):
         if role != "second worker":
             bench.made("manager", "serviceaccounts", {"metadata": {"name": account}})

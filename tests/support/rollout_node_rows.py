@@ -105,6 +105,9 @@ NODES_AND_LEASES: dict[str, Row] = {
         "device-nodes",
         "topology.cisco.vk/device-uid",
     ),
+    "the node worker labels a Node of the cluster": Row(
+        "app worker", "nodes/HOST/status", labels(rack="r1"), "device-foreign-nodes", "is none of a CiscoDevice"
+    ),
     # Leases.
     "a person takes a Lease": Row(
         "person", "leases/mutation", spec(holderIdentity="device-write/x"), "device-leases", AUTHOR

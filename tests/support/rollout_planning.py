@@ -54,7 +54,11 @@ def ago(seconds):
 def policy_map(**changed):
     """The ConfigMap of the policy; a member of None is left out."""
     policy = {name: value for name, value in {**POLICY, **changed}.items() if value is not None}
-    annotations = {"topology.cisco.vk/managed-policy": "true", "topology.cisco.vk/ledger-uid": "ledger-uid"}
+    annotations = {
+        "topology.cisco.vk/managed-policy": "true",
+        "topology.cisco.vk/admission-policy-prefix": "gitops-ctl",
+        "topology.cisco.vk/ledger-uid": "ledger-uid",
+    }
     return {
         "apiVersion": "v1",
         "kind": "ConfigMap",
@@ -63,6 +67,7 @@ def policy_map(**changed):
             "namespace": "topology-system",
             "uid": "policy-uid",
             "resourceVersion": "900",
+            "labels": {"app.kubernetes.io/component": "topology-policy"},
             "annotations": annotations,
         },
         "data": {"policy.json": json.dumps(policy)},

@@ -53,7 +53,7 @@ class Row:
     def send(self, bench: Bench) -> Reply:
         """Send it as a dry run."""
         plural, _, rest = self.what.partition("/")
-        name, _, subresource = rest.replace("NODE", bench.node).partition("/")
+        name, _, subresource = rest.replace("NODE", bench.node).replace("HOST", bench.host).partition("/")
         path = f"{bench.path(plural, name)}{'/' + subresource if subresource else ''}?dryRun=All"
         client, body = bench[self.who], self.body(bench) if callable(self.body) else self.body
         if body is None:

@@ -39,7 +39,7 @@ data:
 {{- $policy := $.Files.Get $path | fromYaml }}
 {{- $name := $policy.metadata.name }}
 {{- /* What judges kinds of Kubernetes itself is there only with managed topology, and what reserves accounts only in its namespaces. */}}
-{{- $ofNodes := has $name (list "gitops-ctl-device-nodes" "gitops-ctl-device-leases" "gitops-ctl-device-foreign-leases") }}
+{{- $ofNodes := has $name (list "gitops-ctl-device-nodes" "gitops-ctl-device-leases" "gitops-ctl-device-foreign-leases" "gitops-ctl-device-foreign-nodes") }}
 {{- $ofAccounts := has $name (list "gitops-ctl-device-accounts" "gitops-ctl-device-workloads") }}
 {{- if or (and (not $ofNodes) (not $ofAccounts)) (and $topology.enabled (or $ofNodes $topology.namespaces)) }}
 ---
@@ -57,7 +57,7 @@ spec:
   paramRef:
     name: {{ if eq $policy.metadata.name "gitops-ctl-topology-references" }}gitops-ctl-topology{{ else }}gitops-ctl-admission{{ end }}
     namespace: {{ $.Release.Namespace }}
-    parameterNotFoundAction: {{ if eq $policy.metadata.name "gitops-ctl-device-foreign-leases" }}Allow{{ else }}Deny{{ end }}
+    parameterNotFoundAction: {{ if hasPrefix "gitops-ctl-device-foreign-" $name }}Allow{{ else }}Deny{{ end }}
   {{- end }}
   {{- if $ofAccounts }}
   matchResources:

@@ -391,8 +391,11 @@ def test_every_policy_denies_and_has_the_list_as_parameter_where_it_asks_who_wri
         assert policy["failurePolicy"] == "Fail"
         assert spec["validationActions"] == ["Deny"]
         is_about_namespaces = spec["policyName"] == "gitops-ctl-topology-references"
-        # About Leases of everybody: the heartbeats of other Nodes must not depend on our ConfigMap.
-        is_about_everybody = spec["policyName"] == "gitops-ctl-device-foreign-leases"
+        # About Leases and Nodes of everybody: the heartbeats of other Nodes must not depend on our ConfigMap.
+        is_about_everybody = spec["policyName"] in (
+            "gitops-ctl-device-foreign-leases",
+            "gitops-ctl-device-foreign-nodes",
+        )
         reference = {
             "name": "gitops-ctl-topology" if is_about_namespaces else "gitops-ctl-admission",
             "namespace": "gitops-ctl-system",

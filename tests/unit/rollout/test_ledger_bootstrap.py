@@ -47,7 +47,11 @@ BOUND = "topology.cisco.vk/ledger-uid"
 async def bench() -> AsyncIterator[LedgerBench]:
     async with ledger_bench() as found:
         async with found.client(faulty=False) as client:
-            meta = {"name": POLICY, "annotations": ANNOTATIONS}
+            meta = {
+                "name": POLICY,
+                "labels": {"app.kubernetes.io/component": "topology-policy"},
+                "annotations": ANNOTATIONS,
+            }
             tree = {
                 "apiVersion": "v1",
                 "kind": "ConfigMap",

@@ -16,13 +16,15 @@ from tests.support.fleet_objects import policy_tree
 
 ANNOTATIONS = {
     names.MANAGED_POLICY: "true",
+    names.ADMISSION_POLICY_PREFIX: "release",
     names.APP_HOSTING_ACCOUNT: "release-app-hosting",
     names.NETWORK_MANAGEMENT_ACCOUNT: "release-network-management",
     names.CONFIG_LEASE_NAMESPACE: "",
 }
+LABELS = {names.COMPONENT: names.COMPONENT_POLICY}
 
 
-def problems(*, annotations=ANNOTATIONS, labels=None, data=None):
+def problems(*, annotations=ANNOTATIONS, labels=LABELS, data=None):
     tree = {
         "apiVersion": "v1",
         "kind": "ConfigMap",
@@ -30,7 +32,7 @@ def problems(*, annotations=ANNOTATIONS, labels=None, data=None):
             "name": "release-topology-policy",
             "namespace": "gitops-ctl-system",
             "annotations": annotations,
-            "labels": labels or {},
+            "labels": labels,
         },
         "data": {"policy.json": json.dumps(policy_tree())} if data is None else data,
     }
@@ -76,18 +78,30 @@ def test_an_annotation_that_says_something_else_than_the_text_is_told(key):
 
 def test_a_policy_is_also_known_by_its_component():
     without = {key: value for key, value in ANNOTATIONS.items() if key != names.MANAGED_POLICY}
-    assert problems(annotations=without) == []
+    assert problems(annotations=without, labels={}) == []
     ((_, message),) = problems(annotations=without, labels={names.COMPONENT: "topology-policy"})
     assert names.MANAGED_POLICY in message
 
 
 def test_another_configmap_may_have_such_a_key():
-    assert problems(annotations={"example.net/a": "b"}, data={"policy.json": "{}", "ledger.json": "{}"}) == []
+    assert (
+        problems(annotations={"example.net/a": "b"}, labels={}, data={"policy.json": "{}", "ledger.json": "{}"}) == []
+    )
 
 
 def test_reservations_in_git_are_refused():
     marks = {names.MANAGED_LEDGER: "true"}
-    ((code, message),) = problems(annotations=marks, data={"ledger.json": "{}"})
+    ((code, message),) = problems(annotations=marks, labels={}, data={"ledger.json": "{}"})
     assert code is ErrorCode.LEDGER_INVALID
     assert "written by the manager alone" in message
-    assert problems(annotations=marks, data={}) == []
+    assert problems(annotations=marks, labels={}, data={}) == []
+
+
+def test_a_policy_that_admission_would_not_protect_is_refused():
+    ((_, message),) = problems(labels={})
+    assert "label app.kubernetes.io/component must be topology-policy" in message
+
+
+def test_a_policy_names_the_prefix_of_its_admission_policies():
+    ((_, message),) = problems(annotations={**ANNOTATIONS, names.ADMISSION_POLICY_PREFIX: ""})
+    assert "must be a DNS subdomain" in message
