@@ -4,7 +4,10 @@ import base64
 import json
 from typing import Any
 
+import pytest
+
 from gitops_ctl.cli.measure import measure_rollouts
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.rollout.controller import Intervals
 from gitops_ctl.telemetry.metrics import Metrics
@@ -262,5 +265,27 @@ def test_what_a_device_counts_as_is_kept_and_not_the_device() -> None:
             assert look is not None
             assert (len(look.members), look.problems) == (2, ())
         assert reads == [NamespacedName(NAMESPACE, "access-1"), NamespacedName(NAMESPACE, "access-2")]
+
+    in_rollout_world(story)
+
+
+def test_attack_the_approval_of_one_campaign_is_none_for_another_with_the_same_plan() -> None:
+    async def story(world: RolloutWorld) -> None:
+        await world.start()
+        await world.fleet("access-1")
+        await world.request()
+        first = await world.reaches("AwaitingApproval")
+        await world.admin.delete(ROLLOUT)
+
+        async def is_gone() -> bool:
+            return await world.admin.find(ROLLOUT) is None
+
+        await world.until(is_gone, what="the first campaign is gone")
+        await world.request()
+        assert (await world.reaches("AwaitingApproval"))["intentHash"] == first["intentHash"]
+        world.git.tree["spec"]["approval"] = {"planHash": first["frozenPlan"]["hash"]}
+        world.git.who["/spec/approval"] = ("approve", "change-approver")
+        with pytest.raises(Refused, match="must be the hash of the published plan"):
+            await world.request()
 
     in_rollout_world(story)
