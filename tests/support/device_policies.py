@@ -22,7 +22,7 @@ _FOLDERS = {
     "ValidatingAdmissionPolicy": f"{_GROUP}/validatingadmissionpolicies",
     "ValidatingAdmissionPolicyBinding": f"{_GROUP}/validatingadmissionpolicybindings",
 }
-_OF_NODES = ("gitops-ctl-device-nodes", "gitops-ctl-device-leases")
+_OF_NODES = ("gitops-ctl-device-nodes", "gitops-ctl-device-foreign-nodes", "gitops-ctl-device-leases")
 _PREFIXES = ("gitops-ctl-rollout-", "gitops-ctl-device-")
 
 
@@ -43,7 +43,7 @@ class Judged:
 
     def selector(self, policy: str) -> dict[str, Any]:
         """Where one policy is in force."""
-        if policy == "gitops-ctl-device-nodes":
+        if policy.endswith("-nodes"):
             return {"objectSelector": {"matchLabels": {names.HOSTNAME: self.device}}}
         if policy == "gitops-ctl-device-leases":
             key = device_key(self.namespace, self.device)
