@@ -7,6 +7,7 @@ import asyncio
 import itertools
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from functools import lru_cache
 from typing import Any
 
@@ -190,7 +191,8 @@ class AdmissionWorld:
         """The planner freezes the plan, a person approves it, and the workers did their preflight."""
         trees = [one for _, one in self.api.store.all(DEVICES)]
         record = policy_record(self.tree(CONFIG_MAPS, "topology-policy", SYSTEM))
-        frozen = freeze(given(trees, policy=record, plan=tree))
+        nodes = {name: node_of(one) for (_, name), one in self.api.store.all(NODES)}
+        frozen = freeze(replace(given(trees, policy=record, plan=tree), nodes=nodes, now=self.clock.wall()))
         assert isinstance(frozen, Frozen), frozen
         status = {
             "phase": "Executing",

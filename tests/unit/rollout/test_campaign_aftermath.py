@@ -114,7 +114,7 @@ async def test_a_preparation_that_is_cancelled_during_a_pause_can_be_given_up() 
     world = await prepared()
     await world.persons.ask(pause=True, cancel=True)
     await world.finish()
-    assert [leaf.phase for leaf in leaves(world)] == ["PreparedInvalidated"]
+    assert world.leaf()["status"]["phase"] == "PreparedInvalidated"
 
 
 async def test_the_receipt_of_a_device_that_was_replaced_holds_no_deletion_up() -> None:

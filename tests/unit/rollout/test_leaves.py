@@ -118,7 +118,8 @@ def test_the_control_of_a_leaf_leaves_out_what_is_false() -> None:
         "updatedAt": "2026-11-02T12:00:00Z",
         "reason": "CampaignControl",
     }
-    assert control_tree(Control(3, pause=True, cancel=True), now=NOW)["pause"] is True
+    assert control_tree(Control(3, pause=True), now=NOW)["pause"] is True
+    assert "pause" not in control_tree(Control(3, pause=True, cancel=True), now=NOW)
 
 
 async def test_an_activation_outside_of_its_window_is_not_admitted() -> None:
