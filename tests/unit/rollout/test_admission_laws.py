@@ -90,6 +90,8 @@ class Walk:
             step = self.chance.choice(
                 ("admit", "admit", "admit", "grant", "grant", "grant", "settle", "settle", "settle", "fence")
             )
+            if self._is_at_work(target):
+                step = self.chance.choice((step, "fence", "fence"))
             answer: object
             if step == "admit":
                 answer = await admit(ports, campaign, target)
@@ -102,7 +104,13 @@ class Walk:
                 plan = LeafPlan(campaign, target, account_of(NAMESPACE, "network-management"))
                 why = self.chance.choice((Revocation.EPOCH, Revocation.SIBLING))
                 answer = await fence(ports, plan, why, control=Control())
+                if why is Revocation.SIBLING and self._is_at_work(target):
+                    self.seen.add("revoked at work")
             self.seen.add(type(answer).__name__)
+
+    def _is_at_work(self, target: Target) -> bool:
+        status = (self.world.tree(LEAVES, target.child_name) or {}).get("status", {})
+        return "managedMutationClaims" in status and "phase" not in status
 
     async def guarded(self, name: str) -> None:
         try:
@@ -120,7 +128,7 @@ class Walk:
         self.world.put(LEAVES, {**leaf, "status": {**leaf.get("status", {}), **members}})
 
     def workers(self) -> None:
-        """Every worker looks once: it acknowledges, claims what is granted, and ends what it claimed."""
+        """Every worker looks once: it acknowledges, claims what is granted, and ends what it claimed, the first time only after a fence."""
         for leaf in self.leaves():
             status = leaf.get("status", {})
             admission, control = status.get("managerAdmission"), status.get("managerControl")
@@ -134,7 +142,7 @@ class Walk:
                 }
                 self.write(leaf, managedMutationClaims=[claim])
                 self.seen.add("claimed")
-            elif claims and not status.get("phase"):
+            elif claims and not status.get("phase") and "revoked at work" in self.seen:
                 self._end(leaf)
             elif admission["state"] == "Pending":
                 self._acknowledge(leaf, admission, control)
@@ -248,9 +256,9 @@ class Walk:
 @pytest.mark.parametrize("seed", range(2))
 async def test_no_interleaving_claims_without_a_reservation_or_breaks_a_budget(seed: int) -> None:
     walk = Walk(seed)
-    await walk.go(80)
+    await walk.go(160)
 
-    assert walk.seen >= {"Admitted", "Granted", "claimed", "Fenced", "Leaf", "Refusal", "broken off"}
+    assert walk.seen >= {"Admitted", "Granted", "claimed", "revoked at work", "Fenced", "Leaf", "Refusal", "broken off"}
     await walk.wind_up()
     assert walk.world.ledger.reservations == ()
     assert [walk.world.lock(device) for device in DEVICES] == [None] * len(DEVICES)

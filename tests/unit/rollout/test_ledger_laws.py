@@ -7,7 +7,7 @@ generator that may stop between its reads and its write, so a Reserve can be in 
 import dataclasses
 import random
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import pytest
 
@@ -27,7 +27,7 @@ from gitops_ctl.rollout.ledger_transitions import (
     settle,
 )
 from gitops_ctl.rollout.refusal import Reason, Refusal
-from tests.support.ledger import LEDGER_UID, POLICY_UID, REGION, ZONE, a_member, a_record, a_request, hex_of
+from tests.support.ledger import LEDGER_UID, POLICY_UID, REGION, ZONE, a_member, a_record, a_request, hex_of, refused
 
 pytestmark = pytest.mark.property
 
@@ -103,6 +103,7 @@ class World:
         for _ in range(4):
             version, ledger = self.version, self.ledger
             after = change(ledger)
+            assert isinstance(after, Refusal) or change(after) == after, "a replay changes something, or is refused"
             yield
             if isinstance(after, Refusal):
                 self.refusals.add(after.reason)
@@ -261,6 +262,10 @@ def assert_laws(world: World, before: Ledger) -> None:
     ledger = world.ledger
     chassis = [record.physical_id for record in ledger.reservations]
     assert len(chassis) == len(set(chassis))
+    for gone in (record for record in before.reservations if ledger.get(record.id) is None):
+        # Also a Reserve that still believes in its lock meets the fence.
+        late = a_request(replace(gone, state=State.RESERVED, child_uid=""))
+        refused(reserve(ledger, replace(world.policy(), epoch=gone.policy_epoch), world.fleet(), late), Reason.STALE)
     grown = len(ledger.reservations) > len(before.reservations)
     if grown:  # budgets are judged when one is added: health may sink afterwards
         new = next(record for record in ledger.reservations if before.get(record.id) is None)
