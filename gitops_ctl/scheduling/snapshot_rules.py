@@ -7,12 +7,14 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.fleet.forms import is_subdomain
 from gitops_ctl.scheduling.names import (
     LONGEST_LABEL,
     PROFILE,
     READ_ONLY_PARENTS,
     TOPOLOGY,
     is_blank,
+    is_label_key,
     is_label_text,
 )
 from gitops_ctl.scheduling.options import Options
@@ -88,12 +90,22 @@ def _content(snapshot: Snapshot, reach: Reach, options: Options) -> Iterator[Sna
     for node, labels in snapshot.nodes.items():
         reason = "" if node in tolerated else _node_reason(node, reach)
         if reason:
-            yield SnapshotProblem("8", f"node {node} {reason}", node, place=snapshot.place("nodes", node))
+            yield SnapshotProblem("8", f"node {_shown(node)} {reason}", node, place=snapshot.place("nodes", node))
         yield from _label_problems(snapshot, node, labels, reach)
     for node, level, other in split_children(snapshot.nodes, reach.levels):
         key = reach.levels[level]
-        message = f"{key}={snapshot.nodes[node][key]} has other parents on node {node} than on node {other}"
+        value = _shown(snapshot.nodes[node][key])
+        message = f"{key}={value} has other parents on node {_shown(node)} than on node {_shown(other)}"
         yield SnapshotProblem("13", message, node, level, snapshot.place("nodes", node, key))
+
+
+def _shown(name: str) -> str:
+    """A name for a message.  Other text is not repeated: it may be anything that a server answered."""
+    return name if is_label_key(name) or is_subdomain(name) else "(malformed name)"
+
+
+def _label(key: str, node: str) -> str:
+    return f"{_shown(key)} on node {_shown(node)}"
 
 
 def _node_reason(node: str, reach: Reach) -> str:
@@ -109,14 +121,15 @@ def _label_problems(snapshot: Snapshot, node: str, labels: Labels, reach: Reach)
         place = snapshot.place("nodes", node, key)
         level = reach.levels.index(key) if key in reach.levels else len(reach.levels)
         if key not in reach.levels:
-            yield SnapshotProblem("9", f"{key} on node {node} is none of spec.levels", node, level, place)
+            yield SnapshotProblem("9", f"{_label(key, node)} is none of spec.levels", node, level, place)
         if key not in READ_ONLY_PARENTS and not is_writable(key, reach.write_prefix):
-            yield SnapshotProblem("10", f"{key} on node {node} is not for a source to write", node, level, place)
+            yield SnapshotProblem("10", f"{_label(key, node)} is not for a source to write", node, level, place)
         if not is_label_text(value):
-            yield SnapshotProblem("11", f"the value of {key} on node {node} is no label value", node, level, place)
+            yield SnapshotProblem("11", f"the value of {_label(key, node)} is no label value", node, level, place)
         missing = next((coarser for coarser in reach.levels[:level] if coarser not in labels), None)
         if key in reach.levels and missing is not None:
-            yield SnapshotProblem("12", f"node {node} has {key} and not the coarser {missing}", node, level, place)
+            message = f"node {_shown(node)} has {key} and not the coarser {missing}"
+            yield SnapshotProblem("12", message, node, level, place)
 
 
 def split_children(nodes: Mapping[str, Labels], levels: tuple[str, ...]) -> Iterator[tuple[str, int, str]]:

@@ -39,6 +39,6 @@ def _authority_problem(authority: str) -> str:
         return "cannot be read as a URL"
     if not host["name"]:
         return "must name a host"
-    if host["port"] and int(host["port"][:6]) > 65535:
+    if int((host["port"] or "").lstrip("0")[:6] or "0") > 65535:
         return "must have a port up to 65535"
     return ""

@@ -21,7 +21,8 @@ from gitops_ctl.core.errors import caused_by
 from gitops_ctl.scheduling.snapshot import LARGEST
 from gitops_ctl.scheduling.source_status import Failed
 
-_NO_LIMIT: Final = httpx2.Timeout(None)
+_DISTINCT: Final = 16
+"""Characters from which on a token is not part of an answer by chance."""
 _ANY_DEFLATED: Final = zlib.MAX_WBITS | 32
 """gzip or zlib, as the data itself says."""
 _DECODED: Final = {"": False, "identity": False, "gzip": True, "x-gzip": True, "deflate": True}
@@ -57,18 +58,20 @@ class _FailedError(Exception):
 async def get(inquiry: Inquiry) -> bytes | Failed:
     """The decoded answer, at most 1 MiB, or why there is none."""
     try:
-        return await _exchange(inquiry)
+        body = await _exchange(inquiry)
     except _FailedError as error:
         return Failed("WebhookReadFailed", str(error))
+    if len(inquiry.token) >= _DISTINCT and inquiry.token.encode() in body:
+        return Failed("WebhookReadFailed", "the answer repeats the token, which would show in labels or in the status")
+    return body
 
 
 async def _exchange(inquiry: Inquiry) -> bytes:
     request, context = _request(inquiry), _context(inquiry)
     with _mapped():
-        async with httpx2.AsyncClient(
-            verify=context, timeout=_NO_LIMIT, follow_redirects=False, trust_env=False
-        ) as client:
-            response = await client.send(request, stream=True)
+        # The bare transport: a client would parse Location and cookies, and log the address with the server's reason phrase.
+        async with httpx2.AsyncHTTPTransport(verify=context, trust_env=False) as transport:
+            response = await transport.handle_async_request(request)
             try:
                 if response.status_code != 200:
                     raise _FailedError(f"the server answered with the status {response.status_code}")
@@ -83,10 +86,10 @@ def _request(inquiry: Inquiry) -> httpx2.Request:
         headers["Authorization"] = f"Bearer {inquiry.token}"
     try:
         return httpx2.Request("GET", inquiry.url, headers=headers)
-    except httpx2.InvalidURL:
-        raise _FailedError("the address cannot be read") from None
     except UnicodeEncodeError:
         raise _FailedError("the token cannot be sent: it has characters that no header may have") from None
+    except (httpx2.InvalidURL, ValueError):
+        raise _FailedError("the address cannot be read") from None
 
 
 async def _body(response: httpx2.Response) -> bytes:
@@ -103,6 +106,8 @@ async def _body(response: httpx2.Response) -> bytes:
             raise _FailedError("the answer cannot be unpacked") from None
         if len(body) > LARGEST:
             raise _FailedError(f"the answer is longer than {LARGEST} bytes")
+        if inflating is not None and inflating.unused_data:
+            break  # zlib keeps whatever follows the end, without a limit
     if inflating is not None and (not inflating.eof or inflating.unused_data):
         raise _FailedError("the answer is not one whole compressed text")
     return bytes(body)
@@ -116,7 +121,8 @@ def _context(inquiry: Inquiry) -> ssl.SSLContext:
         context.load_default_certs()
     else:
         try:
-            context.load_verify_locations(cadata=inquiry.ca.decode("ascii"))
+            # Bundles name their authorities in comments, in any script.
+            context.load_verify_locations(cadata=inquiry.ca.decode("ascii", errors="ignore"))
         except (ssl.SSLError, ValueError):
             raise _FailedError("the CA bundle holds no certificate that can be read") from None
     if inquiry.certificate is not None:
@@ -160,5 +166,7 @@ def _mapped() -> Iterator[None]:
         raise _FailedError(message) from None
     except httpx2.LocalProtocolError:
         raise _FailedError("the token cannot be sent: it has characters that no header may have") from None
-    except (httpx2.TransportError, OSError) as error:
+    except _FailedError:
+        raise
+    except Exception as error:  # noqa: BLE001 - whatever an address or an answer provokes is a failed poll, and the source ages
         raise _FailedError(f"no whole answer ({type(error).__name__})") from None

@@ -353,3 +353,21 @@ async def test_half_a_client_certificate_is_a_failure(bench, service, authority)
     mutual = {"bearerTokenSecretRef": None, "tlsClientCertificateSecretRef": reference("client")}
     await source(bench, service.url, **mutual)
     await refused(bench, "tls.key missing")
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        snapshot({"node-a": HALL}, revision=TOKEN),
+        snapshot({TOKEN: HALL}),
+        snapshot({"node-a": {REGION: TOKEN}}),
+        snapshot({f"query failed for {HIDDEN}": HALL}),
+        snapshot({"node-a": {f"query failed for {HIDDEN}": "x"}}),
+    ],
+    ids=["token as revision", "token as node", "token as value", "prose as node", "prose as key"],
+)
+async def test_neither_the_token_nor_prose_in_a_snapshot_is_repeated(text, bench, service):
+    service.next = answer(text)
+    await bench.look()
+    said = f"{everything_said(bench)} {bench.labels}"
+    assert (TOKEN in said, HIDDEN in said, bench.condition()["status"]) == (False, False, "False")

@@ -11,6 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 from gitops_ctl.scheduling.snapshot import LARGEST
 from gitops_ctl.scheduling.source_status import Failed
+from gitops_ctl.scheduling.urlrule import url_problem
 from gitops_ctl.scheduling.webhook import ClientCertificate, Inquiry, get
 from tests.support.inventory_server import Authority, answer, inventory_service, key_pem, server_context
 
@@ -194,3 +195,35 @@ def test_an_inquiry_shows_no_secret():
     inquiry = Inquiry("https://inventory.example.net/", token=TOKEN, certificate=ClientCertificate(b"chain", b"hidden"))
     assert TOKEN not in repr(inquiry)
     assert "hidden" not in repr(inquiry)
+
+
+async def test_what_follows_a_compressed_text_is_not_collected(service, authority):
+    sent = 0
+
+    async def flood(writer):
+        nonlocal sent
+        writer.write(b"HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\n\r\n" + gzip.compress(TEXT))
+        while sent < 32 and not writer.is_closing():
+            writer.write(bytes(LARGEST))
+            await writer.drain()
+            sent += 1
+
+    service.next = flood
+    assert "not one whole" in await detail(service, authority)
+    assert sent < 32
+
+
+@pytest.mark.parametrize("location", ["https://xn--/", "https://[/", "https:x"])
+async def test_a_redirect_is_named_by_its_status_wherever_it_points(location, service, authority):
+    service.next = answer("", status="302 Found", headers=f"Location: {location}\r\n")
+    assert "302" in await detail(service, authority)
+
+
+async def test_a_port_that_no_socket_has_is_refused_by_the_rules_and_a_failure_here(authority):
+    url = "https://127.0.0.1:0000099999/"
+    assert url_problem(url) == "must have a port up to 65535"
+    assert isinstance(await get(Inquiry(url, token=TOKEN, ca=authority.pem.encode())), Failed)
+
+
+async def test_a_bundle_may_name_its_authorities_in_any_script(service, authority):
+    assert await ask(service, authority, ca=f"# Főtanúsítvány\n{authority.pem}".encode()) == TEXT
