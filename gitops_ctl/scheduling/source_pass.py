@@ -94,10 +94,26 @@ def plan_pass(
     if is_terminating(tree):
         return Pass(_features(source, _NOTHING, around, options), Look(), None)
     found = _found(tree, source, read, around, options)
-    judgement = judge(found.outcome, source=source, succeeded_at=last_success(tree), now=now, options=options)
+    was_current = _was_current(tree, source, found.outcome)
+    since = now if was_current else last_success(tree)
+    judged = judge(found.outcome, source=source, succeeded_at=since, now=now, options=options)
+    judgement = replace(judged, was_current=was_current)
     desired = _NOTHING if judgement.removes else found.desired
     plan = FeaturePlan() if desired is None else _features(source, desired, around, options)
     return Pass(plan, replace(found.look, mutated=plan.mutations), judgement)
+
+
+def _was_current(tree: JsonObject, source: TopologySource, outcome: Outcome) -> bool:
+    """Whether this is the first failure after a revision from a ConfigMap.
+
+    Nothing polls a ConfigMap, so its last success may be months old and yet it held until now.  Counted from then, a Node that leaves or
+    a revision that the drop guard refuses would take every label away at once (4.5, 13.3, B2).  A ConfigMap that is gone ages from its
+    last reading (case 34).
+    """
+    fails = isinstance(outcome, Misspecified) or (
+        isinstance(outcome, Failed) and outcome.reason != "ConfigMapReadFailed"
+    )
+    return fails and source.ready[0] == "True" and text_at(tree, "status", "sourceKind") == "ConfigMap"
 
 
 def _features(

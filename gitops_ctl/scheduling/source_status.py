@@ -76,12 +76,14 @@ class Judgement:
         removes: whether the source's NodeFeatures go.
         requeue_s: seconds until the next look; None when only events wake the source.
         succeeded: whether the staleness clock starts anew.
+        was_current: the last revision held until this pass, so its age counts from now.
     """
 
     conditions: tuple[Condition, ...]
     removes: bool = False
     requeue_s: float | None = None
     succeeded: bool = False
+    was_current: bool = False
 
 
 def failure_of(problems: Sequence[SnapshotProblem], source: TopologySource) -> Failed:
@@ -212,7 +214,7 @@ def status_of(
         "sourceKind": TopologySource.of(source).kind or "",
         "lastSuccessfulRevision": look.revision if judgement.succeeded else before.get("lastSuccessfulRevision"),
         "lastSuccessfulRefreshTime": to_rfc3339(now)
-        if judgement.succeeded
+        if judgement.succeeded or judgement.was_current
         else before.get("lastSuccessfulRefreshTime"),
         "selectedNodes": before.get("selectedNodes") if look.selected is None else look.selected,
         "mutatedNodes": look.mutated,

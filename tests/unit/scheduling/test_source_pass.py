@@ -299,7 +299,7 @@ def test_a_revision_that_drops_most_nodes_is_refused_until_somebody_agrees():
     bench.look(text(many(10)))
     bench.look(text(many(4), "r2"), after=10)
     assert (len(bench.labels), bench.reason(), bench.reason("Valid")) == (10, "Stale", "SnapshotInvalid")
-    for part in ("6 of 10", "2031-04-02T06:01:00Z", "sha256:"):
+    for part in ("6 of 10", "2031-04-02T06:01:10Z", "sha256:"):
         assert part in bench.message()
     digest = f"sha256:{bench.message().partition('sha256:')[2][:64]}"
     bench.tree["metadata"]["annotations"] = {"gitops-ctl.dev/allow-node-drop": digest}
@@ -322,7 +322,7 @@ def test_a_spec_with_problems_reads_nothing_and_keeps_what_is_usable(options):
     bench.tree["spec"]["levels"] = ["kubernetes.io/hostname"]
     bench.look(None, after=30)
     assert (bench.labels, bench.reason()) == ({"node-a": HALL}, "InvalidSpec")
-    bench.look(None, after=31)
+    bench.look(None, after=60)
     assert (bench.labels, bench.reason()) == ({}, "InvalidSpec")
 
 

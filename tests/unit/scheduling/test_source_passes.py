@@ -118,7 +118,7 @@ async def test_a_spec_with_problems_reads_nothing_and_keeps_what_is_usable(bench
     wrong["configMap"]["configMapRef"] = {"namespace": "elsewhere", "name": "hall"}
     await bench.source(**wrong)
     bench.api.audit.clear()
-    assert await bench.look(after=30) == 30.0
+    assert await bench.look(after=30) == 60.0
     assert not [one for one in bench.api.audit if one.resource == "configmaps"]
     assert bench.words() == {
         "Ready": "False InvalidSpec",
@@ -127,7 +127,7 @@ async def test_a_spec_with_problems_reads_nothing_and_keeps_what_is_usable(bench
     }
     assert "spec.configMap.configMapRef.namespace" in bench.condition()["message"]
     assert bench.labels == {"node-a": HALL}
-    await bench.look(after=30)
+    await bench.look(after=60)
     assert (bench.features, bench.words()["Ready"]) == ([], "False InvalidSpec")
 
 
@@ -254,6 +254,27 @@ async def test_a_node_that_leaves_the_cluster_makes_its_source_stale(bench):
         "OwnershipConflict": "False NoConflict",
     }
     assert set(bench.labels) == {"node-a", "node-b"}
+
+
+@pytest.mark.parametrize(
+    "mishap",
+    [
+        lambda bench: bench.client.delete("/api/v1/nodes/n0"),
+        lambda bench: bench.config_map(snapshot({"n0": HALL})),
+        lambda bench: bench.config_map(snapshot({name: {**HALL, RACK: "r1"} for name in MANY})),
+        lambda bench: bench.config_map(snapshot(MANY), key="renamed.yaml"),
+    ],
+    ids=["a Node leaves", "most Nodes are dropped", "a level comes before its source", "the key is renamed"],
+)
+async def test_a_config_map_that_was_sound_for_a_month_gets_its_whole_staleness_once(mishap, bench):
+    await large(bench, Options())
+    await mishap(bench)
+    assert await bench.look(after=30 * 86400) == 60.0
+    assert (len(bench.features), bench.words()["Ready"]) == (10, "False Stale")
+    bench.restart()
+    assert await bench.look(after=59) == 1.0
+    await bench.look(after=1)
+    assert (bench.features, bench.words()["Ready"]) == ([], "False Expired")
 
 
 async def test_a_stale_source_says_which_option_keeps_the_profiles(bench):
