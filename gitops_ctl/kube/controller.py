@@ -7,10 +7,12 @@ revision changes, bugs of ours slowly and with a traceback.  It is cancelled: on
 """
 
 import asyncio
+import sys
 from collections import Counter
 from collections.abc import Awaitable, Callable, Hashable
+from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any, Final, Generic, TypeVar
 
 import structlog
 
@@ -21,17 +23,24 @@ from gitops_ctl.kube.informer import Informer, running
 
 K = TypeVar("K", bound=Hashable)
 Reconcile = Callable[[K], Awaitable[float | None]]
+ONE_PER_KEY: Final = sys.maxsize
+"""As a number of workers: no key waits for another.  For few keys whose passes may wait long."""
 
 log = structlog.get_logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
 class Pace:
-    """Seconds: how long blocked keys and bugs wait, and how long passes may go on after a stop."""
+    """Seconds: how long blocked keys and bugs wait, and how long passes may go on after a stop.
+
+    Attributes:
+        terminal_s: when a refused key is tried again, where a change of its object is not what cures it; None is never.
+    """
 
     blocked_s: float = 300.0
     bug_s: float = 30.0
     drain_s: float = 20.0
+    terminal_s: float | None = None
 
 
 class Controller(Generic[K]):
@@ -88,19 +97,18 @@ class Controller(Generic[K]):
 
     async def _work_all(self) -> None:
         async with asyncio.TaskGroup() as group:
-            for _ in range(self._workers):
-                group.create_task(self._work())
+            if self._workers == ONE_PER_KEY:
+                with suppress(QueueClosed):
+                    while True:
+                        group.create_task(self._pass(await self.queue.get()))
+            else:
+                for _ in range(self._workers):
+                    group.create_task(self._work())
 
     async def _work(self) -> None:
-        while True:
-            try:
-                key = await self.queue.get()
-            except QueueClosed:
-                return
-            try:
-                await self._pass(key)
-            finally:
-                self.queue.done(key)
+        with suppress(QueueClosed):
+            while True:
+                await self._pass(await self.queue.get())
 
     async def _pass(self, key: K) -> None:
         try:
@@ -116,6 +124,8 @@ class Controller(Generic[K]):
             self.queue.forget(key)
             if again_s is not None:
                 self.queue.add_after(key, again_s)
+        finally:
+            self.queue.done(key)
 
     def _failed(self, key: K, error: GitopsError) -> None:
         match error:
@@ -131,6 +141,8 @@ class Controller(Generic[K]):
             case TerminalError():
                 self.counts["terminal"] += 1
                 self.queue.forget(key)
+                if self._pace.terminal_s is not None:
+                    self.queue.add_after(key, self._pace.terminal_s)
             case _:
                 self.counts["bug"] += 1
                 log.error("reconcile failed", controller=self.name, key=str(key), exc_info=error)

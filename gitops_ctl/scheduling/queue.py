@@ -1,6 +1,7 @@
 """A managed ClusterQueue as the planners see it, and the one set of fields that they write (topology-scheduling.md, 1.4, 6.6, 7.4, D35).
 
-Whatever changes a queue is one server-side apply of the whole `Managed` set with the resourceVersion that was read.
+Whatever changes a queue is one server-side apply of the whole `Managed` set with the resourceVersion that was read; see `removing_patch`
+for the one exception.
 """
 
 from collections.abc import Mapping
@@ -34,6 +35,7 @@ APPLIED_POLICY: Final = f"{TOPOLOGY}/applied-stop-policy"
 HOLD_RELEASE: Final = f"{TOPOLOGY}/hold-release"
 WANTED_POLICY: Final = f"{TOPOLOGY}/wanted-stop-policy"
 _OURS: Final = (TAS_QUEUE, PHASE, SAVED_POLICY, STARTED_AT, EMPTY_HOLD, APPLIED_POLICY, HOLD_RELEASE)
+_OUR_SPEC: Final = ("stopPolicy", "resourceGroups", "admissionChecksStrategy")
 
 Quota = tuple[str, Fraction]
 """A resource and its nominal quota."""
@@ -229,6 +231,33 @@ def apply_tree(queue: Queue, wanted: Managed) -> JsonObject:
         },
         "spec": spec,
     }
+
+
+def removing_patch(live: JsonObject, wanted: JsonObject) -> JsonObject | None:
+    """The merge patch to send in place of the apply `wanted` where that would leave a field behind; None where it would not.
+
+    An apply removes only what its manager alone owns.  After a restore from a backup or an edit by hand, our fields have other owners.
+    """
+    annotations, spec = object_at(wanted, "metadata", "annotations"), object_at(wanted, "spec")
+    marks = [key for key in _OURS if key in object_at(live, "metadata", "annotations") and key not in annotations]
+    members = [name for name in _OUR_SPEC if object_at(live, "spec").get(name) and name not in spec]
+    paths = [*(("metadata", "annotations", key) for key in marks), *(("spec", name) for name in members)]
+    if all(_owners(live, path) == [(FIELD_MANAGER, "Apply")] for path in paths):
+        return None
+    return {
+        "metadata": {**object_at(wanted, "metadata"), "annotations": {**annotations, **dict.fromkeys(marks)}},
+        "spec": {**spec, **dict.fromkeys(members)},
+    }
+
+
+def _owners(live: JsonObject, path: tuple[str, ...]) -> list[tuple[str, str]]:
+    """Manager and operation of each owner of a field."""
+    *parents, last = (f"f:{name}" for name in path)
+    return [
+        (text_at(entry, "manager"), text_at(entry, "operation"))
+        for entry in objects_at(live, "metadata", "managedFields")
+        if last in object_at(entry, "fieldsV1", *parents)
+    ]
 
 
 def _group_tree(group: Group) -> JsonObject:

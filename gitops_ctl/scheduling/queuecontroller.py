@@ -18,14 +18,14 @@ from gitops_ctl.core.conditions import (
     is_true,
     merge_conditions,
 )
-from gitops_ctl.core.errors import Conflict, NotFound
+from gitops_ctl.core.errors import Conflict, Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, text_at
 from gitops_ctl.scheduling.caches import cluster_key
 from gitops_ctl.scheduling.drain import left_flavors
 from gitops_ctl.scheduling.migration import CONDITION, SWITCHED, Decision, Desired, Event, Unsettled, decide
 from gitops_ctl.scheduling.ports import Ports
-from gitops_ctl.scheduling.queue import FIELD_MANAGER, PHASE, Managed, Queue, apply_tree, is_managed
+from gitops_ctl.scheduling.queue import FIELD_MANAGER, PHASE, Managed, Queue, apply_tree, is_managed, removing_patch
 from gitops_ctl.scheduling.queue_plan import Plan, Refusal, World, plan_queue, pool_nodes, usable_checks
 from gitops_ctl.scheduling.resources import QUEUE
 from gitops_ctl.scheduling.selectors import Labels
@@ -91,14 +91,24 @@ class QueueController:
         desired = self._desired(queue, memory)
         decision = decide(queue, desired, now=ports.clock.wall(), options=ports.options)
         if decision.write is not None:
-            ports.require()
-            wanted = apply_tree(queue, decision.write)
-            tree = await ports.client.apply(QUEUE.path("", key.name), wanted, manager=FIELD_MANAGER, force=True)
+            tree = await self._write(tree, apply_tree(queue, decision.write))
             memory.is_left_drained = queue.is_deleted
         await self._show(tree, decision.condition, memory)
         self._remember(queue, desired, decision, memory)
         self._tell(tree, decision.events, memory)
         return decision.requeue_s
+
+    async def _write(self, live: JsonObject, wanted: JsonObject) -> JsonObject:
+        """One update, guarded by the version that was read; a refusal is told at the queue."""
+        client, path = self._ports.client, QUEUE.path("", text_at(live, "metadata", "name"))
+        self._ports.require()
+        try:
+            if (patch := removing_patch(live, wanted)) is not None:
+                return await client.patch_merge(path, patch, manager=FIELD_MANAGER)
+            return await client.apply(path, wanted, manager=FIELD_MANAGER, force=True)
+        except (Forbidden, Refused) as error:
+            self._ports.emit(live, "Warning", error.reason, error.message)
+            raise
 
     def _memory(self, key: NamespacedName, uid: str) -> _Memory:
         known = self._memories.get(key)

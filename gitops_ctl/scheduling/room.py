@@ -7,6 +7,7 @@ everything is looked at again when they are there (topology-scheduling.md, 2, 3.
 
 import asyncio
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import Final
 
 import structlog
@@ -14,7 +15,8 @@ import structlog
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.asyncqueue import AsyncQueue
-from gitops_ctl.kube.controller import Controller, Pace
+from gitops_ctl.kube.cache import Change
+from gitops_ctl.kube.controller import ONE_PER_KEY, Controller, Pace
 from gitops_ctl.kube.events import Emit, silent
 from gitops_ctl.kube.informer import Timing
 from gitops_ctl.kube.transport import KubeClient
@@ -34,9 +36,10 @@ from gitops_ctl.scheduling.sight import Sight
 from gitops_ctl.scheduling.sourcecontroller import SourceController
 from gitops_ctl.scheduling.sourceports import SourcePorts
 from gitops_ctl.scheduling.topologycontroller import TopologyController
+from gitops_ctl.scheduling.wakes import DEDUPLICATION_S
 
 _WORKERS: Final[Mapping[str, int]] = {
-    "topologysource": 4,
+    "topologysource": ONE_PER_KEY,
     "nodeprofile": 8,
     "topology": 1,
     "resourceflavor": 4,
@@ -62,7 +65,9 @@ class SchedulingRoom:
         """`require` raises LeadershipLost when the manager may not write any more."""
         self.options = options or Options()
         self.caches = Caches(client, options=self.options, timing=timing)
-        self._emit, self._pace = emit, pace or Pace(blocked_s=60.0)
+        pace = pace or Pace(blocked_s=60.0)
+        # What is written here is generated: a refusal ends when somebody's admission rule changes, and no event tells of that.
+        self._emit, self._pace = emit, replace(pace, terminal_s=pace.blocked_s)
         self._clock = client.clock
         self._told: str | None = None
         self._sight = Sight(client.clock, self.caches, wake=self._wake, say=self._say)
@@ -93,6 +98,7 @@ class SchedulingRoom:
             options=self.options,
         )
         self._routes.connect()
+        self.caches.sources.add_handler(self._guard_status)
 
     @property
     def queues(self) -> Mapping[str, AsyncQueue[NamespacedName]]:
@@ -157,7 +163,16 @@ class SchedulingRoom:
         return again_s
 
     async def _source(self, key: NamespacedName) -> float | None:
-        return await self._sources.reconcile(key) if self.caches.may_judge("sources") else None
+        again_s = await self._sources.reconcile(key) if self.caches.may_judge("sources") else None
+        return None if again_s is None else max(again_s, DEDUPLICATION_S)
+
+    def _guard_status(self, change: Change[JsonObject]) -> None:
+        """A status of somebody else, such as the late one of a manager that was stopped, is judged again: profiles follow it."""
+        _, new = change.values
+        if new is None:
+            self._sources.forget(change.key.name)
+        elif self._sources.is_contradicted(new):
+            self.work.sources.add_after(change.key, DEDUPLICATION_S)
 
     # -- what can be seen -----------------------------------------------------------------------------------------
 

@@ -7,6 +7,7 @@ free, a uid, a resourceVersion), so a pass that saw something old loses and is p
 
 import asyncio
 from collections.abc import Sequence
+from contextlib import nullcontext
 from dataclasses import replace
 from datetime import datetime
 from typing import Final
@@ -37,6 +38,9 @@ UNSEEN_S: Final = 30.0
 """When a pass looks again that could not see what it has to; the room wakes it earlier."""
 LARGE: Final = 64 * 1024
 """Bytes of a snapshot from which on it is judged beside the event loop."""
+AT_ONCE: Final = 4
+"""Sources that plan and write at full speed at one time.  One that waits, for its webhook or for the write rate, takes no turn."""
+_OF_ONE_PASS: Final = ("lastSuccessfulRefreshTime", "mutatedNodes")
 
 
 class SourceController:
@@ -44,6 +48,17 @@ class SourceController:
 
     def __init__(self, ports: SourcePorts) -> None:
         self._ports = ports
+        self._turn = nullcontext() if ports.options.write_rate > 0 else asyncio.Semaphore(AT_ONCE)
+        self._verdicts: dict[str, JsonObject] = {}
+
+    def is_contradicted(self, tree: JsonObject) -> bool:
+        """Whether the status of a source says something else than the last pass of this process found."""
+        found = self._verdicts.get(text_at(tree, "metadata", "name"))
+        return found is not None and found != _verdict(object_at(tree, "status"))
+
+    def forget(self, name: str) -> None:
+        """A source is gone."""
+        self._verdicts.pop(name, None)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """One pass; seconds until the next one, None when only events wake the source.
@@ -66,9 +81,10 @@ class SourceController:
         read = None
         if not is_terminating(tree) and not self._problems(tree):
             read = await read_snapshot(tree, client=self._ports.client, get=self._ports.http)
-        now = self._ports.clock.wall()
-        planned = await self._planned(tree, read, around, now)
-        tree = await self._write_features(tree, planned)
+        async with self._turn:
+            now = self._ports.clock.wall()
+            planned = await self._planned(tree, read, around, now)
+            tree = await self._write_features(tree, planned, read)
         if step is Lifecycle.REMOVE_FEATURES:
             tree = await self._set_finalizers(tree, [item for item in _finalizers(tree) if item != SOURCE_FINALIZER])
         if planned.judgement is None:
@@ -119,11 +135,12 @@ class SourceController:
             return await asyncio.to_thread(plan_pass, tree, read, around, now=now, options=options)
         return plan_pass(tree, read, around, now=now, options=options)
 
-    async def _write_features(self, tree: JsonObject, planned: Pass) -> JsonObject:
+    async def _write_features(self, tree: JsonObject, planned: Pass, read: str | bytes | Failed | None) -> JsonObject:
         """Carry the plan out; the source as it is stored afterwards."""
 
         async def progress(written: int) -> None:
             nonlocal tree
+            await self._require_unchanged(tree, read)
             tree = await self._apply_status(tree, {**object_at(tree, "status"), "mutatedNodes": written}) or tree
 
         try:
@@ -135,12 +152,20 @@ class SourceController:
             raise
         return tree
 
+    async def _require_unchanged(self, tree: JsonObject, read: str | bytes | Failed | None) -> None:
+        """A paced pass may take an hour: a revision that was taken back meanwhile is not carried to its end."""
+        if read is None or TopologySource.of(tree).kind != "ConfigMap":
+            return
+        if await read_snapshot(tree, client=self._ports.client, get=self._ports.http) != read:
+            raise Conflict("the snapshot changed while it was written", subject=text_at(tree, "metadata", "name"))
+
     async def _write_status(self, tree: JsonObject, planned: Pass, now: datetime) -> None:
         assert planned.judgement is not None
         judgement = _paced(planned.judgement, planned, self._ports.options)
         look = replace(planned.look, revision=cut(planned.look.revision, limit=REVISION_LIMIT))
         generation = int_at(tree, "metadata", "generation")
         status = status_of(tree, judgement, look, generation=generation, now=now)
+        self._verdicts[text_at(tree, "metadata", "name")] = _verdict(status)
         # Times count here: each success renews the clock of staleness.
         if canonical_json(status) == canonical_json(object_at(tree, "status")):
             return
@@ -198,6 +223,11 @@ def _paced(judgement: Judgement, planned: Pass, options: Options) -> Judgement:
             for item in judgement.conditions
         ),
     )
+
+
+def _verdict(status: JsonObject) -> JsonObject:
+    """Without what differs between two passes that agree, so that a watch that lags behind our writes wakes nobody."""
+    return {name: value for name, value in status.items() if name not in _OF_ONE_PASS}
 
 
 def _finalizers(tree: JsonObject) -> list[str]:
