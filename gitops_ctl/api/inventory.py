@@ -50,6 +50,8 @@ class InventoryEntry(Model):
     """Of the live values of the declared fields, as the server returned them."""
     prune_disabled: bool | None = None
     """True: the document last applied said that the object is never pruned."""
+    prune_base: Count | None = None
+    """Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent` is a share of."""
     file: Annotated[str, Field(max_length=4096)] | None = None
     line: Count | None = None
 

@@ -237,7 +237,7 @@ class _Comparing:
             enabled=spec.enabled,
         )
         sorted_ = survivors(found, facts=facts)
-        total = len({*self._question.entries, *self._state.objects})
+        total = len(self._question.entries)
         limits = PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, await self._consent())
         guarded = guard(sorted_.doomed, remaining=len(self._state.lists), total=total, spec=limits)
         digest = guarded.digest if sorted_.doomed else ""

@@ -33,6 +33,7 @@ from gitops_ctl.sync.model import (
     Why,
 )
 from gitops_ctl.sync.order import CRD, NAMESPACE, in_waves
+from gitops_ctl.sync.prune import before_growth
 from gitops_ctl.sync.unit import Memory
 
 ESTABLISHED_S: Final = 10.0
@@ -92,6 +93,8 @@ async def converge(run: Pass, applies: Sequence[Apply]) -> None:
     """
     if not applies:
         return
+    if any(action.id not in run.entries for action in applies):
+        run.entries.update(before_growth(run.state, run.entries))
     for action in applies:
         run.entries.setdefault(action.id, Entry(action.id, action.desired.gvk.version, file=action.desired.file))
     await run.save()

@@ -17,7 +17,7 @@ from gitops_ctl.api.names import API_VERSION, FIELD_MANAGER, GROUP, VERSION
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, int_at, objects_at, text_at
 from gitops_ctl.kube.answers import AlreadyExists, KindNotServed, NamespaceMissing
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.model import Entry, OwnerId
@@ -61,6 +61,7 @@ def entry_tree(entry: Entry) -> dict[str, JsonValue]:
         "declaredDigest": entry.declared,
         "appliedDigest": entry.applied,
         "pruneDisabled": entry.keep,
+        "pruneBase": entry.prune_base,
         "file": entry.file,
     }
     return {name: value for name, value in members.items() if value}
@@ -79,6 +80,7 @@ def entry_of(tree: JsonObject) -> Entry:
         text_at(tree, "appliedDigest"),
         text_at(tree, "file"),
         bool_at(tree, "pruneDisabled"),
+        int_at(tree, "pruneBase"),
     )
 
 

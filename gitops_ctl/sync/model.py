@@ -205,6 +205,7 @@ class Entry:
 
     Attributes:
         keep: the document last applied said that the object is never pruned.
+        prune_base: entries that the inventory had when the document went; zero unless the inventory has grown since.
     """
 
     id: ObjectId
@@ -214,6 +215,7 @@ class Entry:
     applied: str = ""
     file: str = ""
     keep: bool = False
+    prune_base: int = 0
 
     @property
     def gvk(self) -> GroupVersionKind:

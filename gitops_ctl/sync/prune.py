@@ -6,7 +6,7 @@ large or not completely known stops the prune.
 """
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final, Literal
 
 from gitops_ctl.core.canonical import digest_lines
@@ -83,6 +83,16 @@ def candidates(state: DesiredState, entries: Iterable[Entry]) -> tuple[Entry, ..
     """Entries that no document, no hidden file and no broken file stands behind."""
     lists, kept_files = state.lists, state.broken_files.keys() | state.hidden_files
     return tuple(entry for entry in entries if entry.id not in lists and entry.file not in kept_files)
+
+
+def before_growth(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
+    """Entries without a document, each with the present size of the inventory: additions must not make their removal look small."""
+    lists = state.lists
+    return {
+        item: replace(entry, prune_base=len(entries))
+        for item, entry in entries.items()
+        if item not in lists and not entry.prune_base
+    }
 
 
 def waiting_for(found: Iterable[Entry], *, unsure: Iterable[Desired]) -> frozenset[ObjectId]:
@@ -189,12 +199,13 @@ def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: Pru
     Args:
         doomed: what would be deleted.
         remaining: documents that the unit still has.
-        total: entries of the inventory.
+        total: entries of the inventory; those that came after the first of the documents went are not counted.
         spec: limits and consent.
     """
     digest = set_digest(doomed)
     if not doomed:
         return Guarded(digest)
+    total = max(len(doomed), min(total, *(item.entry.prune_base or total for item in doomed)))
     reason = ""
     if remaining == 0 and not spec.allow_empty:
         reason = "no document is left"

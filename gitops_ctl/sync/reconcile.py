@@ -331,11 +331,11 @@ async def _apply(job: _Work, run: Pass, planned: Plan) -> None:
 
 
 async def _note_moves(run: Pass) -> None:
-    """Entries say from which file their objects come; what only moved to another file is not applied again."""
+    """Entries say from which file their objects come; what only moved to another file, or came back, is not applied again."""
     moved = {
-        item: replace(entry, file=desired.file)
+        item: replace(entry, file=desired.file, prune_base=0)
         for item, desired in run.state.objects.items()
-        if (entry := run.entries.get(item)) is not None and entry.file != desired.file
+        if (entry := run.entries.get(item)) is not None and (entry.file != desired.file or entry.prune_base)
     }
     if moved:
         run.entries.update(moved)

@@ -118,6 +118,12 @@ spec:
                     pruneDisabled:
                       type: boolean
                       description: 'True: the document last applied said that the object is never pruned.'
+                    pruneBase:
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                      description: 'Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent`
+                        is a share of.'
                     file:
                       maxLength: 4096
                       type: string

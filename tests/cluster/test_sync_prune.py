@@ -117,6 +117,25 @@ async def test_R02_a_large_share_stops_and_an_edit_of_the_limit_lets_it_go_on(si
     assert len(await names_of(site)) == 12
 
 
+async def test_R02_additions_do_not_make_a_removal_small_neither_after_a_restart(site: Bench) -> None:
+    old = site.config_maps(6)
+    site.push(old)
+    await site.sync(prune=PRUNE)
+    await site.until_ready()
+    site.push(site.config_maps(18, prefix="new"), delete=list(old))
+    await site.until_reason("PruneBlocked", kind="PruneBlocked")
+    await site.restart()
+    await site.request()
+    assert "6 of 6 objects" in (await site.condition(kind="PruneBlocked"))["message"]
+    assert len(await names_of(site)) == 24
+    # Back in Git, they are a quarter of what the Sync has.
+    site.push(old)
+    await site.until_ready()
+    site.push(delete=list(old))
+    await site.until_ready()
+    assert len(await names_of(site)) == 18
+
+
 async def test_R03_a_document_that_moves_between_units_is_adopted_and_never_deleted(site: Bench) -> None:
     text = site.config_map("moved")
     site.push({"a/m.yaml": text, "a/stays.yaml": site.config_map("a"), "b/stays.yaml": site.config_map("b")})

@@ -105,7 +105,14 @@ def full_objects() -> dict[str, dict[str, Any]]:
         suspend=True,
     )
     entry = an_entry(
-        group="apps", uid="7f", declaredDigest=DIGEST, appliedDigest=DIGEST, pruneDisabled=True, file="a.yaml", line=1
+        group="apps",
+        uid="7f",
+        declaredDigest=DIGEST,
+        appliedDigest=DIGEST,
+        pruneDisabled=True,
+        pruneBase=40,
+        file="a.yaml",
+        line=1,
     )
     return {
         "GitSource": with_status(source, **_source_status()),
