@@ -22,6 +22,7 @@ from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.errors import Conflict, NotFound, Unavailable
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at, text_at
 from gitops_ctl.kube.answers import Gone, KindNotServed, ServerRefused, classify
+from gitops_ctl.kube.applybody import yaml_safe
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.exchange import JSON, Call, Exchange, Limits, translated
 from gitops_ctl.kube.lines import LineSplitter, ProtocolFailed
@@ -330,9 +331,8 @@ class KubeClient:
         target = f"{path}/{subresource}" if subresource else path
         query = _write_query(manager, force=force, dry_run=dry_run)
         verb = "dry-run" if dry_run else "apply"
-        return self._tree(
-            await self._exchange.perform(Call(verb, "PATCH", target, query, _bytes(body), _APPLY, account=account))
-        )
+        call = Call(verb, "PATCH", target, query, yaml_safe(_bytes(body)), _APPLY, account=account)
+        return self._tree(await self._exchange.perform(call))
 
     async def patch_json(
         self,

@@ -146,3 +146,15 @@ async def test_H22_a_refused_secret_is_explained_without_its_values(kube_admin: 
         error = await error_of(kube_admin.apply(path, body, manager="m"))
         assert isinstance(error, ServerRefused)
         assert "s3cr3t" not in error.message
+
+
+@pytest.mark.parametrize(
+    "character", ["\x7f", "\x80", "\x85", "\u2028", "\u2029", "\ufeff", "\uffff", "\U0001f680"], ids=ascii
+)
+async def test_an_apply_stores_every_character_as_it_was_given(
+    character: str, kube_admin: KubeClient, namespace: str
+) -> None:
+    data = {"banner": f"a {character} b\\{character}"}
+    tree: Any = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "odd"}, "data": data}
+    stored = await kube_admin.apply(f"/api/v1/namespaces/{namespace}/configmaps/odd", tree, manager="tests")
+    assert stored["data"] == data
