@@ -31,6 +31,7 @@ INCOMING: Final = "refs/incoming/tip"
 KEPT: Final = "refs/kept/"
 REDIRECTS: Final = "http.followRedirects"
 
+_CHECKSUM_BYTES: Final = 20
 _FULL: Final = (errno.ENOSPC, errno.EDQUOT, errno.EROFS)
 _LEFTOVERS: Final = ("objects/**/tmp_*", "objects/**/*_git2_*", "objects/**/*.lock", "refs/**/*.lock", "*.lock")
 
@@ -57,6 +58,8 @@ def prepare_repository(path: Path) -> None:
         # Redirects are refused: credentials would go along to a place that nobody named.
         repository.config[REDIRECTS] = False
         repository.free()
+    if _is_torn(path):
+        raise _damaged(path)
     if not (path / UNFINISHED_FILE).exists():
         return
     _remove_leftovers(path)
@@ -67,9 +70,33 @@ def prepare_repository(path: Path) -> None:
     except Exception as error:
         if isinstance(error, OSError) and error.errno in _FULL:
             raise  # that damages nothing: what is unfinished stays marked
-        what = f"the local copy at {path.name} is damaged and is fetched anew"
-        raise TransientError(what, code=ErrorCode.REPOSITORY_DAMAGED) from error
+        raise _damaged(path) from error
     (path / UNFINISHED_FILE).unlink()
+
+
+def _damaged(path: Path) -> TransientError:
+    what = f"the local copy at {path.name} is damaged and is fetched anew"
+    return TransientError(what, code=ErrorCode.REPOSITORY_DAMAGED)
+
+
+def _is_torn(path: Path) -> bool:
+    """Whether a file has lost its end, as after a power cut.  libgit2 passes over such packs and refs, and never fetches them again."""
+    texts = (path / "HEAD", *path.glob(f"{KEPT}*"))
+    if any(file.suffix != ".lock" and _tail(file, 1) != b"\n" for file in texts):
+        return True
+    # An index ends with the checksum that its pack ends with, and its own.
+    sums = (
+        (_tail(pack, _CHECKSUM_BYTES), _tail(index, 2 * _CHECKSUM_BYTES)[:-_CHECKSUM_BYTES])
+        for pack in pack_files(path)
+        if (index := pack.with_suffix(".idx")).exists()
+    )
+    return any(not any(own) or own != indexed for own, indexed in sums)
+
+
+def _tail(file: Path, length: int) -> bytes:
+    with file.open("rb") as stream:
+        stream.seek(max(0, file.stat().st_size - length))
+        return stream.read()
 
 
 def _is_made(path: Path) -> bool:
@@ -153,8 +180,10 @@ def _write_shallow_edges(store: ObjectStore) -> None:
 
 
 def is_sound(path: Path) -> bool:
-    """Whether the copy opens and each of its refs names an object that can be read."""
+    """Whether the copy is whole, opens, and each of its refs names an object that can be read."""
     try:
+        if _is_torn(path):
+            return False
         with ObjectStore.open(path) as store:
             for name in store.repository.references:
                 target = read_ref(store, name)

@@ -193,6 +193,29 @@ def test_G17_a_copy_that_cannot_be_repaired_is_discarded_and_fetched_anew(repo, 
     assert fetch(request_for()) == tip
 
 
+@pytest.mark.parametrize("torn", ["refs/kept/*", "objects/pack/*.pack", "objects/pack/*.idx"])
+@pytest.mark.parametrize("restarts", [False, True])
+def test_G17_a_copy_with_a_file_that_a_power_cut_emptied_is_fetched_anew(torn, restarts, repo, cache, request_for):
+    first = repo.line(3)[0]
+    fetch(request_for())
+    path = request_for().repository
+    (file,) = path.glob(torn)
+    repo.line(1, start=9)
+    fetch(request_for())
+    file.unlink()
+    file.touch()
+    if restarts:
+        CloneCache(cache.root)
+    else:
+        with pytest.raises(GitopsError) as caught:
+            fetch(request_for())
+        assert caught.value.code is ErrorCode.REPOSITORY_DAMAGED
+        cache.discard(path)
+    fetch(request_for())
+    with ObjectStore.open(request_for().repository) as store:
+        assert store.read(first).kind == "commit"
+
+
 def test_a_forgotten_address_leaves_nothing(repo, cache, request_for):
     repo.line(1)
     fetch(request_for())
