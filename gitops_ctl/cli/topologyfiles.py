@@ -45,7 +45,7 @@ def objects_in(path: Path, *, kind: str = "") -> tuple[JsonObject, ...]:
 def _documents(path: Path, kind: str) -> Iterator[JsonObject]:
     try:
         text = path.read_text(encoding="utf-8")
-        trees = [json.loads(text)] if text.lstrip().startswith("{") else list(yaml.load_all(text, Loader=_Loader))
+        trees = [json.loads(text)] if text.lstrip().startswith("{") else _as_json(text)
     except UnicodeDecodeError as error:
         raise _refused(path, kind, "it is not UTF-8") from error
     except json.JSONDecodeError as error:
@@ -53,12 +53,20 @@ def _documents(path: Path, kind: str) -> Iterator[JsonObject]:
     except yaml.YAMLError as error:
         mark = getattr(error, "problem_mark", None)
         raise _refused(path, kind, "it is not YAML", line=mark.line + 1 if mark is not None else 0) from error
+    except (ValueError, TypeError, LookupError, AttributeError, RecursionError) as error:
+        # What the parsers raise for a tag that does not fit its text, a number without end, a tree too deep.
+        raise _refused(path, kind, "it holds a value that no object of Kubernetes can have") from error
     if not any(trees):
         raise _refused(path, kind, "it is empty")
     for tree in trees:
         if tree is not None and not isinstance(tree, dict):
             raise _refused(path, kind, "it holds no objects")
         yield tree or {}
+
+
+def _as_json(text: str) -> list[JsonValue]:
+    """The documents of a YAML text, with every key a text."""
+    return [json.loads(json.dumps(tree)) for tree in yaml.load_all(text, Loader=_Loader)]
 
 
 def _flattened(tree: JsonObject) -> Iterator[JsonObject]:

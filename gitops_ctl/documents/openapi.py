@@ -7,7 +7,7 @@ missing; `nullable` and int-or-string are types; texts for people are left out.
 from collections.abc import Mapping
 from typing import Final
 
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, text_at
 
 LIST_TYPE: Final = "x-kubernetes-list-type"
 LIST_KEYS: Final = "x-kubernetes-list-map-keys"
@@ -53,7 +53,7 @@ def _list_marks(node: JsonObject) -> dict[str, JsonValue]:
 
 
 def _add_type(schema: dict[str, JsonValue], node: JsonObject) -> None:
-    union = {branch.get("type") for branch in list_at(node, "oneOf") if isinstance(branch, Mapping)}
+    union = {text_at(branch, "type") for branch in list_at(node, "oneOf") if isinstance(branch, Mapping)}
     if node.get(_INT_OR_STRING) is True or node.get("format") == "int-or-string" or union == {"integer", "string"}:
         schema["type"] = ["integer", "string"]
     elif union == {"number", "string"}:
@@ -88,7 +88,7 @@ def _add_members(schema: dict[str, JsonValue], node: JsonObject, *, closed: bool
             name: json_schema(member, closed=closed) for name, member in members.items() if isinstance(member, Mapping)
         }
     defaulted = {name for name, member in members.items() if isinstance(member, Mapping) and "default" in member}
-    required = [name for name in list_at(node, "required") if name not in defaulted]
+    required = [name for name in list_at(node, "required") if isinstance(name, str) and name not in defaulted]
     if required:
         schema["required"] = required
     additional = node.get("additionalProperties")

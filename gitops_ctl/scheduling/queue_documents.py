@@ -57,7 +57,7 @@ def queue_flaws(tree: JsonObject, live: JsonObject | None) -> Iterator[Flaw]:
             message = f"annotation {key} of a managed queue is written by the controller"
             yield Flaw(ErrorCode.RULE, message, pointer_of(("metadata", "annotations", key)), hint="remove it")
     policy = spec.get("stopPolicy")
-    if policy is not None and policy not in POLICIES:
+    if policy is not None and text_at(spec, "stopPolicy") not in POLICIES:
         message = f"spec.stopPolicy must be one of {', '.join(sorted(POLICIES))}"
         yield Flaw(ErrorCode.RULE, message, "/spec/stopPolicy")
 

@@ -230,3 +230,15 @@ def test_a_typed_list_gives_its_kind_to_its_items(tmp_path):
     file = tmp_path / "nodes.json"
     file.write_text(json.dumps({"apiVersion": "v1", "kind": "NodeList", "items": items}))
     assert run(["plan", "topology", "--nodes", str(file)]) == 2
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["a: " + "9" * 5000, '{"a":' + "[" * 100_000, "a: !!timestamp x", "kind: Node\nmetadata: &a {name: a, labels: *a}"],
+    ids=["long number", "deep", "tag", "circle"],
+)
+def test_a_file_with_values_that_no_object_has_is_refused_by_name(text, tmp_path, capsys):
+    committed()
+    (tmp_path / "odd.yaml").write_text(text)
+    assert run(["plan", "topology", "--nodes", str(tmp_path / "odd.yaml")]) == 1
+    assert "the file for Nodes cannot be used" in capsys.readouterr().err

@@ -41,6 +41,11 @@ def test_a_managed_queue_says_who_it_is_and_nothing_that_is_written_for_it():
     ]
 
 
+@pytest.mark.parametrize("policy", [["Hold"], {"Hold": True}, True])
+def test_a_policy_that_is_no_text_is_a_finding(policy):
+    assert pointers(document({"stopPolicy": policy})) == ["/spec/stopPolicy"]
+
+
 def test_no_version_lends_quota_to_a_managed_queue_or_gives_it_checks():
     """v1beta1 has other names for the two."""
     tree = {**document({"cohort": "c", "admissionChecks": ["a"]}), "apiVersion": "kueue.x-k8s.io/v1beta1"}
