@@ -10,6 +10,7 @@ from gitops_ctl.api.fields import (
     CommitId,
     Conditions,
     Count,
+    Delay,
     Digest,
     DnsLabel,
     DnsName,
@@ -51,6 +52,8 @@ class Prune(Model):
     """Largest share of the inventory that goes without a consent, once more than five objects would go."""
     allow_empty: bool = False
     """True: an empty set of documents may remove everything without a consent."""
+    delay: Delay | None = None
+    """How long a removal stays pending, so that a mistaken commit can be taken back; no time when left out."""
 
 
 class HealthCheck(Model):

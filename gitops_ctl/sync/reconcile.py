@@ -349,6 +349,7 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
     # Some document errors show only against the live object.
     is_sound = state.complete and all(item.code is not ErrorCode.RULE for item in run.held.values())
     found = candidates(state, run.entries.values()) if is_sound and not state.unit_held else ()
+    memory.unlisted_s = {entry.id: memory.unlisted_s.get(entry.id, job.now_s) for entry in found}
     if found and not run.interrupted:
         own = await job.world.listing.document_of(sync, discovery=job.discovery)
         consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
@@ -364,6 +365,8 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
             remaining=len(state.lists - state.hidden),
             consent_commit=consent.commit if consent else "",
             waits=waiting_for(found, unsure=job.unsure),
+            delay_s=to_seconds(spec.delay or "0s"),
+            now_s=job.now_s,
         )
         pruned = await remove_unlisted(removal, found, memory=memory, total=len(run.entries))
         await _drop(job, run, pruned.dropped)
@@ -452,6 +455,7 @@ def _remember(job: _Work, run: Pass, pruned: Pruned, health: Waiting) -> None:
     """What the next pass needs to know to be short."""
     memory = job.memory
     job.sooner(health.again_s)
+    job.sooner(pruned.pending_s)
     if pruned.failed:
         job.sooner(10.0)
     if run.interrupted:

@@ -28,6 +28,7 @@ class Removal:
         consent_commit: commit of the consent in `spec`.
         own: the Sync's ServiceAccount, for the order.
         waits: entries that are part of the set and go in a later pass.
+        delay_s: how long no document of the set must have been there, counted up to `now_s`.
     """
 
     owner: OwnerId
@@ -40,11 +41,13 @@ class Removal:
     remaining: int = 0
     consent_commit: str = ""
     waits: frozenset[ObjectId] = frozenset()
+    delay_s: float = 0.0
+    now_s: float = 0.0
 
 
 @dataclass(slots=True)
 class Pruned:
-    """What came of it, for the status."""
+    """What came of it, for the status; `pending_s` is what is left of the delay of a removal that waits."""
 
     kept: dict[ObjectId, str] = field(default_factory=dict)
     blocked: str = ""
@@ -54,6 +57,7 @@ class Pruned:
     unknown: tuple[ObjectId, ...] = ()
     report: PruneReport | None = None
     dropped: tuple[ObjectId, ...] = ()
+    pending_s: float | None = None
 
 
 async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: Memory, total: int) -> Pruned:
@@ -65,19 +69,16 @@ async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: M
     refused: dict[ObjectId, str] = {}
     await _read_unseen(removal, entries := tuple(found), memory=memory, refused=refused)
     removal = await _verified(removal, entries, refused=refused)
-    facts = PruneFacts(
-        removal.owner,
-        removal.see,
-        removal.listed_elsewhere,
-        live_uids=removal.live_uids,
-        enabled=removal.spec.enabled,
-    )
+    facts = PruneFacts(removal.owner, removal.see, removal.listed_elsewhere, removal.live_uids, removal.spec.enabled)
     sorted_ = survivors(entries, facts=facts)
     pruned = Pruned(kept=dict(sorted_.kept), terminating=sorted_.terminating, unknown=sorted_.unknown)
     judged = _judge(removal, sorted_, entries=entries, memory=memory, total=total)
     pruned.blocked = judged.message
     result = Removed()
-    if not judged.message and (sorted_.doomed or sorted_.terminating):
+    if not judged.message and (left_s := _left_s(removal, sorted_.doomed, memory)) > 0:
+        pruned.pending_s = left_s
+        pruned.kept |= {item.entry.id: "its removal is pending (spec.prune.delay)" for item in sorted_.doomed}
+    elif not judged.message and (sorted_.doomed or sorted_.terminating):
         # Exactly this set: what went back to Git is asked about again.  What cannot be seen just now is still part of it.
         unseen = frozenset(sorted_.unknown)
         memory.permitted = _named(sorted_.doomed) | {one for one in memory.permitted if one[0] in unseen}
@@ -95,6 +96,12 @@ async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: M
     if not (sorted_.doomed or sorted_.terminating or sorted_.unknown):
         memory.permitted = frozenset()
     return pruned
+
+
+def _left_s(removal: Removal, doomed: tuple[Deletion, ...], memory: Memory) -> float:
+    """What is left of the delay.  The set waits as one: a namespace that is due would take along what is not."""
+    since = (memory.unlisted_s.get(item.entry.id, removal.now_s) for item in doomed)
+    return max(since) + removal.delay_s - removal.now_s if doomed and removal.delay_s else 0.0
 
 
 def _judge(removal: Removal, found: Survivors, *, entries: tuple[Entry, ...], memory: Memory, total: int) -> Guarded:

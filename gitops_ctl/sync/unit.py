@@ -35,6 +35,7 @@ class Memory:
         judged: health by an expression, for a version of an object.
         notes: what differs in a drifted object, for a version of it.
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
+        unlisted_s: since when each entry is without a document, on the boot clock.
         waits: the last pass left objects that are not healthy yet.
         done: key of the last pass that came to its end; `due_s` is when it wants to look again.
     """
@@ -55,6 +56,7 @@ class Memory:
     judged: dict[ObjectId, tuple[str, Health]] = field(default_factory=dict)
     notes: dict[ObjectId, tuple[str, Drifted]] = field(default_factory=dict)
     permitted: frozenset[tuple[ObjectId, str]] = frozenset()
+    unlisted_s: dict[ObjectId, float] = field(default_factory=dict)
     wait_key: tuple[object, ...] = ()
     wait_since_s: float = 0.0
     waits: bool = False

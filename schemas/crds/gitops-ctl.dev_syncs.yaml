@@ -156,6 +156,16 @@ spec:
                     default: false
                     description: 'True: an empty set of documents may remove everything without a consent.'
                     type: boolean
+                  delay:
+                    maxLength: 20
+                    minLength: 2
+                    pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be between 0s and 24h
+                      rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
+                    description: How long a removal stays pending, so that a mistaken commit can be taken back; no time when
+                      left out.
                 type: object
                 default: {}
               deletionPolicy:

@@ -136,6 +136,27 @@ async def test_R02_additions_do_not_make_a_removal_small_neither_after_a_restart
     assert len(await names_of(site)) == 18
 
 
+async def test_a_removal_can_be_taken_back_within_its_delay_and_follows_by_itself_after_it(site: Bench) -> None:
+    files = site.config_maps(2)
+    site.push(files)
+    await site.sync(prune={**PRUNE, "delay": "1h"})
+    await site.until_ready()
+    before = await site.get("configmaps", "n0000")
+    site.push(delete=["n0000.yaml"])
+    await site.until_ready()
+    assert "pending (spec.prune.delay)" in (await site.condition())["message"]
+    site.push(files)
+    await site.sync(prune={**PRUNE, "delay": "1s"})
+    await site.until_ready()
+    assert await site.get("configmaps", "n0000") == before
+    site.push(delete=["n0000.yaml"])
+
+    async def is_gone() -> bool:
+        return await names_of(site) == {"n0001"}
+
+    await until(is_gone, what="the delay is over")
+
+
 async def test_R03_a_document_that_moves_between_units_is_adopted_and_never_deleted(site: Bench) -> None:
     text = site.config_map("moved")
     site.push({"a/m.yaml": text, "a/stays.yaml": site.config_map("a"), "b/stays.yaml": site.config_map("b")})

@@ -272,6 +272,7 @@ SYNC_CASES = (
         {"kubeConfigSecretRef": {"key": "a"}},
     ),
     _sync("interval", {"interval": "30s"}, {"interval": "29s"}, "between 30s and 24h", {"interval": "25h"}, cel=True),
+    _sync("prune delay", {"prune": {"delay": "0s"}}, {"prune": {"delay": "25h"}}, "between 0s and 24h", cel=True),
     _sync("timeout", {"timeout": "1s"}, {"timeout": "0.5s"}, "between 1s and 1h", {"timeout": "2h"}, cel=True),
     _sync(
         "percentage",

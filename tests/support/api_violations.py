@@ -83,7 +83,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         targetNamespace="net",
         kubeConfigSecretRef={"name": "far", "key": "kubeconfig"},
         interval="1m",
-        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True},
+        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True, "delay": "15m"},
         deletionPolicy="Delete",
         drift="Report",
         onDocumentError="HoldUnit",
