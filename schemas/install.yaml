@@ -747,6 +747,16 @@ spec:
                     default: false
                     description: 'True: an empty set of documents may remove everything without a consent.'
                     type: boolean
+                  delay:
+                    maxLength: 20
+                    minLength: 2
+                    pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
+                    type: string
+                    x-kubernetes-validations:
+                    - message: must be between 0s and 24h
+                      rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
+                    description: How long a removal stays pending, so that a mistaken commit can be taken back; no time when
+                      left out.
                 type: object
                 default: {}
               deletionPolicy:
@@ -1246,6 +1256,12 @@ spec:
                     pruneDisabled:
                       type: boolean
                       description: 'True: the document last applied said that the object is never pruned.'
+                    pruneBase:
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                      description: 'Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent`
+                        is a share of.'
                     file:
                       maxLength: 4096
                       type: string
@@ -8761,7 +8777,6 @@ rules:
   resources:
   - proposals
   verbs:
-  - get
   - list
   - watch
   - create
@@ -8789,12 +8804,23 @@ rules:
   - ichor.maesh.dev
   resources:
   - talosclusters
-  - talosmachines
-  - talosconfigpatches
   verbs:
   - get
   - list
   - watch
+- apiGroups:
+  - ichor.maesh.dev
+  resources:
+  - talosmachines
+  verbs:
+  - list
+  - watch
+- apiGroups:
+  - ichor.maesh.dev
+  resources:
+  - talosconfigpatches
+  verbs:
+  - list
 - apiGroups:
   - ichor.maesh.dev
   resources:

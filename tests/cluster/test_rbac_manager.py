@@ -1,62 +1,28 @@
 """The manager with its shipped rights, through a full cycle: every right is used, and none is missing.
 
-The rights are read from the rendered chart and the tenant's Role, the uses from the audit log of a real API server.
+The rights are read from the rendered chart and the tenant's Role, the uses from the audit log of a real API server.  Those of a switch
+and of managed topology are held to the same in tests of their own: see tests/support/rights.py.
 """
 
 import time
-from collections.abc import Iterator
 from typing import Any
 
 import pytest
 import yaml
 
 from gitops_ctl.api.inventory import MAX_ENTRIES
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.kube.events import REPEAT_S
 from tests.support.managed_proposal import propose_and_withdraw
 from tests.support.managed_topology import peers_defined, schedule_and_retire
-from tests.support.manager_process import LEASE, Managed, managed_tenant, manager_plane  # noqa: F401
+from tests.support.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.product import AUTHOR, config_map, people  # noqa: F401
+from tests.support.rights import Right, denied, is_of_a_switch, needs_of, rights_of, unused
 from tests.support.sync_cluster import until
 from tools.render_install import install_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
-Right = tuple[str, str, str, str]
-"""Verb, group, resource, name; the name is empty when every name is meant."""
-
-
-def rights_of(rules: Any) -> Iterator[Right]:
-    for rule in rules:
-        for verb in rule["verbs"]:
-            for group in rule["apiGroups"]:
-                for resource in rule["resources"]:
-                    for name in rule.get("resourceNames") or [""]:
-                        yield verb, group, resource, name
-
-
-def is_of_a_switch(right: Right) -> bool:
-    """What only a switch of kube-proxy and its pull request need; a cycle without a cluster of machines has neither."""
-    verb, group, resource, name = right
-    if group == "ichor.maesh.dev" or name.endswith("ichor.maesh.dev"):
-        return True
-    if (group, resource) == ("gitops-ctl.dev", "proposals"):
-        return verb in ("get", "create")
-    return verb == "get" and (group, resource) in (("gitops-ctl.dev", "gitsources"), ("gitops-ctl.dev", "syncs"))
-
-
-def uses_of(entries: list[Any]) -> Iterator[Right]:
-    """What each request needed; one that was made as somebody else needed the right to be that account, too."""
-    for event in entries:
-        account = event.get("impersonatedUser", {}).get("username", "")
-        if account:
-            yield "impersonate", "", "serviceaccounts", account.rpartition(":")[2]
-            continue
-        about = event.get("objectRef", {})
-        resource = about.get("resource", "") + (f"/{about['subresource']}" if about.get("subresource") else "")
-        for name in ("", about.get("name", "")):
-            yield event["verb"], about.get("apiGroup", ""), resource, name
 
 
 def everything_that_is_watched() -> str:
@@ -225,25 +191,14 @@ async def test_the_manager_needs_every_right_that_it_has_and_no_other(managed: M
     async with peers_defined(managed):
         await full_cycle(managed)
     entries = managed.entries()
-    denied = [
-        (event["verb"], event["requestURI"], event["responseStatus"].get("message", ""))
-        for event in entries
-        if event.get("responseStatus", {}).get("code") == 403
-        # Nobody may create anything in a namespace that is going: no right would help.
-        and "because it is being terminated" not in event["responseStatus"].get("message", "")
-    ]
-    assert denied == []
-    used = set(uses_of(entries))
-    unused = sorted(right for right in await _granted(managed) if right not in used and not is_of_a_switch(right))
-    assert unused == []
+    assert denied(entries) == []
+    share = [right for right in await _granted(managed) if not is_of_a_switch(right)]
+    assert unused(share, needs_of(entries)) == []
 
 
 async def _granted(managed: Managed) -> set[Right]:
     """Everything that the chart and the tenant's Role give."""
-    found = [tree["rules"] for tree in install_objects() if tree["kind"] in ("ClusterRole", "Role")]
-    namespace = managed.tenant.namespace
-    page = await managed.admin.list_all(f"{RBAC}/namespaces/{namespace}/roles")
-    roles: Any = page.items
-    found += [tree["rules"] for tree in roles if tree["metadata"]["name"].startswith("gitops-ctl")]
-    assert SYSTEM_NAMESPACE in LEASE
-    return {right for rules in found for right in rights_of(rules)}
+    roles: Any = (await managed.admin.list_all(f"{RBAC}/namespaces/{managed.tenant.namespace}/roles")).items
+    return rights_of(
+        [*install_objects(), *(tree for tree in roles if tree["metadata"]["name"].startswith("gitops-ctl"))]
+    )

@@ -16,6 +16,7 @@ import pytest
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.rolloutfleet import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.config import load_cluster
@@ -24,17 +25,18 @@ from gitops_ctl.rollout.bootstrap import bind
 from gitops_ctl.rollout.controller import Intervals
 from gitops_ctl.rollout.room import Options as RolloutOptions
 from gitops_ctl.rollout.room import RolloutRoom
+from gitops_ctl.topology import admission_proof
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.room import TopologyRoom
 from gitops_ctl.trust.provenance import AcceptedRevisions
-from tests.support.admission_proof import proven
 from tests.support.cluster import AuditLog, ControlPlaneHandle
 from tests.support.device_workers import Workers
 from tests.support.leaf_workers import LeafWorkers
+from tests.support.rights import Right, denied, needs_of, of_the_manager, rights_of, unused
 from tests.support.rollout_revision import RolloutInGit
 from tests.support.rollout_world import COHORT, FAMILY, document
 from tests.support.sync_cluster import TIMING, install_crds, until
-from tests.support.topology_devices import POLICY, REGION, ZONE, device, policy_objects
+from tests.support.topology_devices import APP_ACCOUNT, POLICY, REGION, ZONE, device, policy_objects
 from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(400)]
@@ -45,13 +47,6 @@ AGENT = "rollout-rooms"
 OWN = ("/iosxesoftware", "/configmaps", "/proposals")
 """What only the rollout room writes; evidence of devices is renewed all the time."""
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
-ROLES = (
-    "gitops-ctl-node-heartbeats",
-    "gitops-ctl-managed-topology",
-    "gitops-ctl-software-rollouts",
-    "gitops-ctl-device-workers",
-    "gitops-ctl-manager",
-)
 
 
 class Site:
@@ -64,6 +59,7 @@ class Site:
         self.rollouts = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{namespace}/iosxesoftwarerollouts"
         self.revisions = AcceptedRevisions()
         self.entitled: list[str] = []
+        self.added: set[Right] = set()
         tree = document(canaries=(f"{self.name}-1",))
         tree["metadata"]["namespace"] = namespace
         tree["spec"]["plan"]["targets"]["selector"] = {"matchLabels": {HALL: self.name}}
@@ -79,8 +75,9 @@ class Site:
             "ledger": POLICY["ledgerName"],
         }
         user = {"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": self.name}
-        for tree in chart_objects({"managedTopology": values}):
-            if tree["metadata"]["name"] not in ROLES or "Role" not in tree["kind"]:
+        always = of_the_manager(chart_objects())
+        for tree in of_the_manager(chart_objects({"managedTopology": values})):
+            if tree in always and tree["metadata"]["name"] != "gitops-ctl-manager":
                 continue
             own: Any = json.loads(json.dumps(tree))
             scope = ""
@@ -94,6 +91,8 @@ class Site:
                 if "roleRef" in own:
                     own["roleRef"]["name"] += f"-{self.name}"
             self.entitled.append(f"{RBAC}{scope}/{own['kind'].lower()}s/{own['metadata']['name']}")
+            if tree not in always:
+                self.added |= rights_of([own])
             if "subjects" in own:
                 own["subjects"] = [user]
             await self.admin.create(f"{RBAC}{scope}/{own['kind'].lower()}s", own)
@@ -128,7 +127,7 @@ class Site:
         return bool(answer["status"]["allowed"])
 
     async def prepare(self) -> None:
-        """The policy, a Secret and the device."""
+        """The policy, a Secret, and the device with a heartbeat Lease that an earlier kubelet left."""
         maps = f"/api/v1/namespaces/{self.namespace}/configmaps"
         selector = {"matchLabels": {HALL: self.name}}
         fast = {"fleetSelector": selector, "healthFreshnessSeconds": 30}
@@ -139,11 +138,14 @@ class Site:
         name = f"{self.name}-1"
         labels = {HALL: self.name, REGION: "north", ZONE: "hall-1", COHORT: "c9300", FAMILY: "cat9k"}
         metadata: Any = {"name": name, "namespace": self.namespace, "labels": labels}
+        left: Any = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": name}}
+        await self.admin.create("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases", left)
         await self.admin.create(self.devices, {**device(name), "metadata": metadata, "status": {}})
 
     @contextlib.asynccontextmanager
     async def working(self, control_plane: ControlPlaneHandle) -> AsyncIterator["Site"]:
         config = await load_cluster(control_plane.kubeconfig, allow_exec=False)
+        self.audit = AuditLog(control_plane.audit)
         limited = await load_cluster(control_plane.kubeconfig_for(self.name), allow_exec=False)
         async with (
             KubeClient(limited, component=AGENT, clock=SystemClock()) as client,
@@ -168,7 +170,7 @@ class Site:
             return (await bind(client, namespace=namespace, name=name)).record.policy
 
         options = Options(namespace=self.namespace, policy=POLICY_NAME, worker_image="gitops-ctl:test", resync_s=1.0)
-        managed = TopologyRoom(client, bind=bound, options=options, timing=TIMING, prove=proven)
+        managed = TopologyRoom(client, bind=bound, options=options, timing=TIMING)
         rolling = RolloutRoom(
             client,
             revisions=self.revisions,
@@ -205,7 +207,17 @@ class Site:
 
 
 @pytest.fixture
-async def site(kube_admin: KubeClient, control_plane: ControlPlaneHandle, namespace: str) -> AsyncIterator[Site]:
+def lenient_proof(monkeypatch: pytest.MonkeyPatch) -> None:
+    """The proof of admission reads all that it reads and objects to nothing: the policies are not on this server."""
+    monkeypatch.setattr(admission_proof, "probes", lambda _namespace: ())
+    for judge in ("policy_problem", "binding_problem", "role_problem"):
+        monkeypatch.setattr(admission_proof, judge, lambda *_given, **_named: "")
+
+
+@pytest.fixture
+async def site(
+    kube_admin: KubeClient, control_plane: ControlPlaneHandle, namespace: str, lenient_proof: None
+) -> AsyncIterator[Site]:
     await install_crds(kube_admin)
     found = Site(kube_admin, namespace)
     await found.entitle()
@@ -236,20 +248,41 @@ async def test_a_rollout_lives_from_its_request_to_its_success_under_the_shipped
     status = await site.reaches("Succeeded")
     assert {one["phase"] for one in status["targets"]} == {"Succeeded"}
     assert not (await site.proposal())["spec"].get("changes")
-    assert _denied(audit_log, site.namespace) == []
 
+    leaves = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{site.namespace}/iosxesoftwareupgrades"
     await site.admin.delete(f"{site.rollouts}/spring")
 
     async def is_gone() -> bool:
         return await site.admin.find(f"{site.rollouts}/spring") is None
 
     await until(is_gone, what="the rollout is gone", timeout_s=60.0)
+    for leaf in (await site.admin.list_all(leaves)).items:
+        await site.admin.delete(f"{leaves}/{text_at(leaf, 'metadata', 'name')}")
+
+    async def are_gone() -> bool:
+        return not (await site.admin.list_all(leaves)).items
+
+    await until(are_gone, what="its upgrades are let go", timeout_s=60.0)
+    await _has_used_every_right_once_the_device_is_gone(site)
 
 
-def _denied(audit_log: AuditLog, namespace: str) -> list[Any]:
-    """What the chart's rights did not allow, but for namespaces that the chart was not told of: others' devices live there."""
-    entries = [entry for entry in audit_log.entries(user_agent=AGENT) if entry["responseStatus"]["code"] == 403]
-    return [entry for entry in entries if entry["objectRef"].get("namespace", namespace) == namespace]
+async def _has_used_every_right_once_the_device_is_gone(site: Site) -> None:
+    """No audit log shows `bind`: tests/unit/chart/test_rollout_rights.py holds it to exactly the roles that the manager binds."""
+    roles: Any = (await site.admin.list_all(f"{RBAC}/namespaces/{site.namespace}/roles")).items
+    # Whoever writes a Role needs every right that it gives.
+    passed_on = rights_of(role for role in roles if role["metadata"]["name"].endswith("-secrets"))
+    await site.admin.delete(f"{site.devices}/{site.name}-1")
+    share = [right for right in site.added if right.verb != "bind"]
+
+    async def is_cleared() -> bool:
+        return await site.admin.find(f"/api/v1/namespaces/{site.namespace}/serviceaccounts/{APP_ACCOUNT}") is None
+
+    await until(is_cleared, what="the accounts of the workers are gone", timeout_s=60.0)
+    entries = site.audit.entries(user=site.name)
+    assert unused(share, [*needs_of(entries), *passed_on]) == []
+    # Others' devices live in namespaces that the chart was not told of.
+    told = ("", site.namespace, "kube-node-lease")
+    assert denied(one for one in entries if one.get("objectRef", {}).get("namespace", "") in told) == []
 
 
 async def _writes_nothing(audit_log: AuditLog) -> None:

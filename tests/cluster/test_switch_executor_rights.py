@@ -2,16 +2,26 @@
 
 import secrets
 from collections.abc import AsyncIterator, Iterator
+from dataclasses import dataclass, replace
+from pathlib import Path
 from typing import Any
 
 import pytest
 
+from gitops_ctl.cni.messages import Place
+from gitops_ctl.cni.model import Cluster, Observed, Operation
+from gitops_ctl.cni.proposals_reading import ProposalDesk
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.git.repository import CloneCache
 from tests.support.chart_install import Installation, installed_chart
-from tests.support.cluster import ControlPlaneHandle, UserFactory
+from tests.support.cluster import AuditLog, ControlPlaneHandle, UserFactory
 from tests.support.plain_api import PlainApi, eventually, install_crds
+from tests.support.rights import denied, is_of_a_switch, needs_of, rights_of, unused
 from tests.support.switch_plane import Plane, make_plane
+from tests.support.switch_simulation import Desk
+from tests.support.sync_cluster import until
+from tools.render_install import chart_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.timeout(300)]
 
@@ -76,16 +86,36 @@ async def plane(chart: Installation, kube_user: UserFactory) -> AsyncIterator[Pl
     await made.kill()
 
 
-async def test_a_whole_switch_needs_no_other_right_and_breaks_no_policy(plane: Plane) -> None:
+@dataclass
+class AskingDesk(Desk):
+    """Has the product's desk look for the values too, in both places where a cluster may keep them."""
+
+    real: ProposalDesk
+
+    async def place(self, cluster: Cluster, operation: Operation, observed: Observed) -> Place:
+        in_git = replace(cluster, handover="git", locator={"sourceRef": {"name": "values"}})
+        for each in (in_git, replace(cluster, handover="disabled")):
+            await self.real.place(each, operation, observed)
+        return await super().place(cluster, operation, observed)
+
+
+async def test_a_whole_switch_needs_every_right_of_a_switch_and_no_other_and_breaks_no_policy(
+    plane: Plane, chart: Installation, audit_log: AuditLog, tmp_path: Path
+) -> None:
+    plane.desk = AskingDesk(ProposalDesk(plane.client, revisions=plane.revisions, clones=CloneCache(tmp_path)))
     await plane.start()
     await plane.commit()
     await plane.reached("AwaitingCNIChange")
+    await until(lambda: plane.listed("proposals", "gitops-ctl.dev"), what="the values are proposed")
     assert plane.live is not None
     plane.live.now = SystemClock().wall()
     plane.live.change_cni("true")
     done = await plane.reached("Succeeded")
     assert {row["state"] for row in done["status"]["machines"]} == {"Done"}
     assert plane.live.broken == []
+    entries = audit_log.entries(user=chart.manager)
+    assert denied(entries) == []
+    assert unused(filter(is_of_a_switch, rights_of(chart_objects())), needs_of(entries)) == []
 
 
 async def test_the_executor_may_not_write_what_is_the_workers(plane: Plane) -> None:

@@ -42,6 +42,7 @@ class Plane:
     events: list[tuple[str, str]] = field(default_factory=list)
     tasks: list[asyncio.Task[Any]] = field(default_factory=list)
     room: SwitchRoom | None = None
+    desk: Desk = field(default_factory=Desk)
 
     def path(self, plural: str, name: str = "", group: str = ICHOR_GROUP) -> str:
         tail = f"/{name}" if name else ""
@@ -105,7 +106,7 @@ class Plane:
             self.client,
             revisions=self.revisions,
             read=lambda _revision, _path: self.git.documents(),
-            proposals=Desk(),
+            proposals=self.desk,
             options=Options(
                 namespace=self.namespace,
                 timing=TIMING,

@@ -1,0 +1,82 @@
+"""What the chart gives the manager, and what an audit log shows it to need.
+
+Three tests share the rights out among them, and each fails on a denial and on a right of its share that was not used: a switch of kube-proxy
+(test_switch_executor_rights.py), all that `managedTopology` adds (test_rollout_room.py), and the rest (test_rbac_manager.py).
+"""
+
+from collections.abc import Iterable, Iterator
+from itertools import product
+from typing import Any, NamedTuple
+
+
+class Right(NamedTuple):
+    """An empty name or namespace means every one."""
+
+    verb: str
+    group: str
+    resource: str
+    name: str = ""
+    namespace: str = ""
+
+
+def rights_of(trees: Iterable[Any]) -> set[Right]:
+    """Everything that the Roles and ClusterRoles among these objects give."""
+    return {
+        Right(verb, group, resource, name, tree["metadata"].get("namespace", ""))
+        for tree in trees
+        for rule in tree.get("rules") or ()
+        for verb, group, resource, name in product(
+            rule["verbs"], rule["apiGroups"], rule["resources"], rule.get("resourceNames") or [""]
+        )
+    }
+
+
+def of_the_manager(trees: list[Any]) -> list[Any]:
+    """The roles of a rendered chart that are bound to the manager, then their bindings."""
+    bindings = [tree for tree in trees if any(one["name"] == "gitops-ctl-manager" for one in tree.get("subjects", ()))]
+    bound = {(tree["roleRef"]["kind"], tree["roleRef"]["name"]) for tree in bindings}
+    return [*(tree for tree in trees if (tree["kind"], tree["metadata"]["name"]) in bound), *bindings]
+
+
+def is_of_a_switch(right: Right) -> bool:
+    """Whether a right is of the share of a switch of kube-proxy and its pull request."""
+    asks = (("create", "proposals"), ("get", "gitsources"), ("get", "syncs"))
+    return right.group == "ichor.maesh.dev" or (right.verb, right.resource) in asks
+
+
+def needs_of(entries: Iterable[Any]) -> Iterator[Right]:
+    """What each request needed; one that was made as somebody else needed the right to be that account."""
+    for event in entries:
+        if account := event.get("impersonatedUser", {}).get("username", ""):
+            namespace, name = account.split(":")[-2:]
+            yield Right("impersonate", "", "serviceaccounts", name, namespace)
+            continue
+        about = event.get("objectRef", {})
+        resource = about.get("resource", "") + (f"/{about['subresource']}" if about.get("subresource") else "")
+        need = Right(
+            event["verb"], about.get("apiGroup", ""), resource, about.get("name", ""), about.get("namespace", "")
+        )
+        yield need
+        if need.verb == "patch" and event.get("responseStatus", {}).get("code") == 201:
+            yield need._replace(verb="create")  # an apply that makes the object
+
+
+def unused(granted: Iterable[Right], needs: Iterable[Right]) -> list[Right]:
+    """The rights that cover none of the needs."""
+    covering = {
+        need._replace(name=name, namespace=namespace)
+        for need in needs
+        for name, namespace in product(("", need.name), ("", need.namespace))
+    }
+    return sorted(set(granted) - covering)
+
+
+def denied(entries: Iterable[Any]) -> list[tuple[str, str, str]]:
+    """Verb, address and message of each request that was answered with 403."""
+    return [
+        (event["verb"], event["requestURI"], event["responseStatus"].get("message", ""))
+        for event in entries
+        if event.get("responseStatus", {}).get("code") == 403
+        # Nobody may create anything in a namespace that is going: no right would help.
+        and "because it is being terminated" not in event["responseStatus"].get("message", "")
+    ]
