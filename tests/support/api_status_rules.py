@@ -157,6 +157,6 @@ STATUS_CASES = (
         {"lastPrune": {"digest": DIGEST, "count": 1}},
         "Required",
     ),
-    _sync_status("recreated", {"recreated": [RECREATED]}, {"recreated": [{**RECREATED, "uid": ""}]}, "should match"),
+    _sync_status("recreated", {"recreated": [RECREATED]}, {"recreated": [{**RECREATED, "uid": "a b"}]}, "should match"),
     _sync_status("recreated most", {"recreated": [RECREATED] * 50}, {"recreated": [RECREATED] * 51}, "at most 50"),
 )
