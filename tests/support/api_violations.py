@@ -83,7 +83,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         targetNamespace="net",
         kubeConfigSecretRef={"name": "far", "key": "kubeconfig"},
         interval="1m",
-        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True},
+        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True, "delay": "15m"},
         deletionPolicy="Delete",
         drift="Report",
         onDocumentError="HoldUnit",
@@ -105,7 +105,14 @@ def full_objects() -> dict[str, dict[str, Any]]:
         suspend=True,
     )
     entry = an_entry(
-        group="apps", uid="7f", declaredDigest=DIGEST, appliedDigest=DIGEST, pruneDisabled=True, file="a.yaml", line=1
+        group="apps",
+        uid="7f",
+        declaredDigest=DIGEST,
+        appliedDigest=DIGEST,
+        pruneDisabled=True,
+        pruneBase=40,
+        file="a.yaml",
+        line=1,
     )
     return {
         "GitSource": with_status(source, **_source_status()),
