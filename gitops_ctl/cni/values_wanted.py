@@ -17,8 +17,8 @@ HOST: Final = "k8sServiceHost"
 PORT: Final = "k8sServicePort"
 ROLL_OUT: Final = "rollOutCiliumPods"
 OLDEST_CHART: Final = (1, 14)
-_VERSION: Final = re.compile(r"[~v= ]*([0-9]+)\.([0-9]+)(?:[.+-].*)?")
-_AT_LEAST: Final = re.compile(r"(?:>=?|\^) *v?([0-9]+)\.([0-9]+)(?![^|]*\|).*")
+_VERSION: Final = re.compile(r"[~v= ]*([0-9]{1,9})\.([0-9]{1,9})(?:[.+-].*)?")
+_AT_LEAST: Final = re.compile(r"(?:>=?|\^) *v?([0-9]{1,9})\.([0-9]{1,9})(?![^|]*\|).*")
 
 
 @dataclass(frozen=True, slots=True)

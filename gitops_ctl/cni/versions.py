@@ -6,7 +6,7 @@ Pure.  A pre-release counts as the release that it precedes: a range that names 
 import re
 from dataclasses import dataclass
 
-_VERSION = re.compile(r"v?(\d+)(?:\.(\d+|[xX*]))?(?:\.(\d+|[xX*]))?(?:[-+][0-9A-Za-z.+-]*)?")
+_VERSION = re.compile(r"v?(\d{1,9})(?:\.(\d{1,9}|[xX*]))?(?:\.(\d{1,9}|[xX*]))?(?:[-+][0-9A-Za-z.+-]*)?")
 _BOUND = re.compile(rf"(>=|<=|>|<|=|\^|~)?\s*({_VERSION.pattern}|[xX*])")
 
 Triple = tuple[int, int, int]

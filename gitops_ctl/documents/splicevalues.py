@@ -8,11 +8,14 @@ from typing import Final, TypeAlias, TypeGuard
 
 from gitops_ctl.core.jsonvalue import JsonScalar, JsonValue
 from gitops_ctl.documents.scalars import NotJsonError, is_text, plain_value
-from gitops_ctl.documents.splicenodes import Node
+from gitops_ctl.documents.splicenodes import Node, Place
 from gitops_ctl.documents.splicerefusal import SpliceRefused
 
 _MOST_NODES: Final = 200_000
 """That aliases may make of one document, beside those that are written."""
+
+_DEEPEST: Final = 128
+"""Levels that aliases may make of one value; one that holds itself has no end."""
 
 _SAFE_WORD: Final = r"[A-Za-z0-9/._](?:[A-Za-z0-9/._@+=-]|:(?=[A-Za-z0-9/._]))*"
 _SAFE: Final = re.compile(f"{_SAFE_WORD}(?: {_SAFE_WORD})*")
@@ -41,37 +44,46 @@ class Reader:
 
     def __init__(self, root: Node) -> None:
         nodes = list(root.walk())
-        self._anchors = {node.anchor: node for node in nodes if node.anchor}
+        anchors: dict[str, Node] = {}
+        self._targets: dict[Place, Node | None] = {}
+        for node in nodes:  # a name may be given again: an alias means the last one before it
+            if node.anchor:
+                anchors[node.anchor] = node
+            elif node.kind == "alias":
+                self._targets[node.start] = anchors.get(node.value)
         self._left = _MOST_NODES + 2 * len(nodes)
 
-    def value(self, node: Node) -> JsonValue:
+    def value(self, node: Node, depth: int = 0) -> JsonValue:
         """The JSON value of a node."""
-        self._spend()
+        self._spend(depth)
         node = self.target(node)
         if node.kind == "scalar":
             return scalar_value(node)
         if node.kind == "list":
-            return [self.value(item) for item in node.items]
+            return [self.value(item, depth + 1) for item in node.items]
         merged: dict[str, JsonValue] = {}
         for source in reversed(self._sources(node)):
-            below = self.value(source)
+            below = self.value(source, depth + 1)
             merged |= below if isinstance(below, dict) else {}
         own = {
-            key.value: self.value(member) for key, member in node.entries if key.kind == "scalar" and not key.is_merge
+            key.value: self.value(member, depth + 1)
+            for key, member in node.entries
+            if key.kind == "scalar" and not key.is_merge
         }
         return merged | own
 
-    def member(self, node: Node, step: str) -> Node | None:
+    def member(self, node: Node, step: str, depth: int = 0) -> Node | None:
         """What stands at a step below `node`, also by a merge key."""
         node = self.target(node)
         if node.kind == "list":
             return node.items[int(step)] if step.isdecimal() and int(step) < len(node.items) else None
         own = node.entry(step)
-        return own[1] if own is not None else self.merged_member(node, step)
+        return own[1] if own is not None else self.merged_member(node, step, depth)
 
-    def merged_member(self, node: Node, step: str) -> Node | None:
+    def merged_member(self, node: Node, step: str, depth: int = 0) -> Node | None:
         """What a merge key of `node` brings in under the name `step`."""
-        found = (self.member(source, step) for source in self._sources(node))
+        self._spend(depth)
+        found = (self.member(source, step, depth + 1) for source in self._sources(node))
         return next((one for one in found if one is not None), None)
 
     def target(self, node: Node) -> Node:
@@ -79,12 +91,14 @@ class Reader:
         self._spend()
         if node.kind != "alias":
             return node
-        target = self._anchors.get(node.value)
+        target = self._targets.get(node.start)
         if target is None:
             raise SpliceRefused("Aliased", "an alias leads nowhere", line=node.start.line + 1)
         return target
 
-    def _spend(self) -> None:
+    def _spend(self, depth: int = 0) -> None:
+        if depth > _DEEPEST:
+            raise SpliceRefused("Aliased", f"aliases lead in a circle, or deeper than {_DEEPEST} levels")
         self._left -= 1
         if self._left < 0:
             raise SpliceRefused("TooLarge", "aliases repeat too much of the document")

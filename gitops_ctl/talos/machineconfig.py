@@ -71,7 +71,7 @@ def contract_of(configs: Sequence[bytes], *, version: str) -> Contract:
         return "v1.14"
     if "legacy" in forms:
         return "v1.13"
-    found = re.match(r"v?(\d+)\.(\d+)", version)
+    found = re.match(r"v?(\d{1,9})\.(\d{1,9})", version)
     if found is None:
         raise ConfigRefused("no configuration says which form it uses, and the version of Talos is not known")
     return "v1.14" if (int(found[1]), int(found[2])) >= _FIRST_WITH_DOCUMENTS else "v1.13"

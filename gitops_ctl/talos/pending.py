@@ -112,7 +112,7 @@ def pending_paths(active: bytes, wanted: bytes, *, version: str = "") -> tuple[P
 def path_class(path: str, *, version: str = "") -> PathClass:
     """What a change at `path` needs."""
     kind = re.split(r"[.\[]", path, maxsplit=1)[0]
-    known = re.match(r"v?(\d+)\.(\d+)", version)
+    known = re.match(r"v?(\d{1,9})\.(\d{1,9})", version)
     if known is not None and kind in _SINCE and (int(known[1]), int(known[2])) < _SINCE[kind]:
         return "unsupported"
     prefix = path

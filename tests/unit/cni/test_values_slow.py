@@ -6,6 +6,8 @@ import pytest
 
 from gitops_ctl.cni.values import Locator, ValuesRefused, Wanted, plan_values
 from gitops_ctl.cni.values_traces import _deploys
+from gitops_ctl.cni.values_wanted import chart_version
+from gitops_ctl.cni.versions import version_of
 
 PATCH = """\
 cluster:
@@ -57,3 +59,8 @@ def test_a_program_that_names_inline_manifests_very_often_is_searched_at_once() 
 )
 def test_what_a_program_deploys_is_found_as_before(text: bytes, found: bool) -> None:
     assert _deploys(text) is found
+
+
+def test_a_version_of_thousands_of_digits_is_none() -> None:
+    text = f"1.{'9' * 5000}.0"
+    assert (chart_version(text, None), version_of(text)) == (None, None)

@@ -220,6 +220,20 @@ def test_aliases_that_multiply_are_not_followed_for_ever():
     assert refusal(old, put("/a8", 2)).reason == "TooLarge"
 
 
+CHAIN = "a0: &a0 [1]\n" + "".join(f"a{n}: &a{n} [*a{n - 1}]\n" for n in range(1, 600)) + "a: {b: *a599}\n"
+
+
+@pytest.mark.parametrize("old", ["a: {b: &r [*r]}\n", "a: &r\n  <<: *r\n", CHAIN], ids=["list", "merge key", "chain"])
+def test_aliases_without_an_end_are_refused(old):
+    assert refusal(old, put("/a/b", 2)).reason == "Aliased"
+
+
+def test_an_alias_means_the_anchor_before_it_when_the_name_is_given_again():
+    old = "a: &x false\nkubeProxyReplacement: *x\nb: &x true\n"
+    assert edited(old, put(KEY, False)) == old
+    assert refusal(old, put(KEY, True)).reason == "Aliased"
+
+
 def test_more_than_can_be_edited_in_a_moment_is_refused_with_the_limit_and_can_still_be_read(monkeypatch):
     monkeypatch.setattr(splicenodes, "MOST_EDITED", 1000)
     monkeypatch.setattr(splicevalues, "_MOST_NODES", 100)
