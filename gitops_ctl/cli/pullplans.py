@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.cli.pulltopology import topology_plans
 from gitops_ctl.cli.rolloutforecast import forecast_text
 from gitops_ctl.cli.rolloutplan import foreseen
 from gitops_ctl.cli.rolloutworld import world_of_documents
@@ -12,14 +13,15 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.fleet.names import DEVICE_KIND, GROUP, OPERATIONS_GROUP, ROLLOUT_KIND
 from gitops_ctl.rollout.planforecast import DevicePlace, Place
-from gitops_ctl.source.pullplans import Foreseen, register_plan
+from gitops_ctl.source.pullplans import Foreseen, register_comparison, register_plan
 
 ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)
 
 
 def register() -> None:
-    """Let plans of rollouts be foreseen in this process."""
+    """Let plans of rollouts and of scheduling be foreseen in this process."""
     register_plan(ROLLOUT, rollout_foreseen)
+    register_comparison("topology", topology_plans)
 
 
 def rollout_foreseen(rollout: JsonObject, documents: tuple[JsonObject, ...], now: datetime) -> Foreseen:

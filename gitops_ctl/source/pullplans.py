@@ -4,7 +4,7 @@ Which kinds have a plan is known in higher rooms: they register how it is forese
 with the functions of `gitops-ctl plan`, and said about trusted heads only.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, TypeAlias
@@ -44,7 +44,16 @@ class PullPlan:
 Foresee: TypeAlias = Callable[[JsonObject, tuple[JsonObject, ...], datetime], Foreseen]
 """From an object, all documents beside it, and the time, to its plan; raises GitopsError when it cannot be foreseen."""
 
+Compare: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[PullPlan]]
+"""From the documents of base and merge to plans of objects that change through other documents too."""
+
 _PLANNED: Final[dict[GroupKind, Foresee]] = {}
+_COMPARED: Final[dict[str, Compare]] = {}
+
+
+def register_comparison(name: str, compare: Compare) -> None:
+    """Say how the plans of a domain are foreseen from all documents together."""
+    _COMPARED[name] = compare
 
 
 def register_plan(group_kind: GroupKind, foresee: Foresee) -> None:
@@ -66,7 +75,7 @@ class Plans:
     devices: frozenset[ObjectId] = frozenset()
 
 
-def plans_of(touched: Iterable[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet, *, now: datetime) -> Plans:
+def plans_of(touched: Sequence[tuple[str, ObjectId]], base: DocumentSet, head: DocumentSet, *, now: datetime) -> Plans:
     """The plans of the objects that are touched; what is removed is looked at in the base."""
     devices: set[ObjectId] = set()
     shown: list[PullPlan] = []
@@ -79,6 +88,8 @@ def plans_of(touched: Iterable[tuple[str, ObjectId]], base: DocumentSet, head: D
         devices.update(found.devices)
         if action != "removed":
             shown.append(PullPlan(str(name), tuple(_bounded(found.lines))))
+    for compare in _COMPARED.values() if touched else ():
+        shown += [PullPlan(one.object, tuple(_bounded(one.lines))) for one in compare(base, head)]
     return Plans(tuple(shown[:MOST_PLANS]), len(shown), frozenset(devices))
 
 

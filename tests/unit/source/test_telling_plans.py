@@ -132,3 +132,35 @@ def test_many_plans_and_long_ones_are_cut_and_counted(bench: Bench, monkeypatch:
         head="a" * 40,
         base_branch="main",
     )
+
+
+ZONE, RACK = "topology.gpustack.ai/zone", "topology.gpustack.ai/rack"
+
+
+def hall(*levels: str) -> dict[str, str]:
+    arm = {"configMapRef": {"namespace": "gpustack-system", "name": "hall"}, "key": "snapshot", "maxStaleness": "1h"}
+    tree = {"apiVersion": "worker.gpustack.ai/v1alpha1", "kind": "TopologySource", "metadata": {"name": "hall"}}
+    return {
+        "clusters/hall.json": json.dumps({**tree, "spec": {"nodeSelector": {}, "levels": levels, "configMap": arm}})
+    }
+
+
+def snapshot(**zones: str) -> dict[str, str]:
+    nodes = {name: {ZONE: zone} for name, zone in zones.items()}
+    text = json.dumps({"apiVersion": "topology.gpustack.ai/v1alpha1", "revision": "1", "nodes": nodes})
+    tree = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"namespace": "gpustack-system", "name": "hall"}}
+    return {"clusters/snapshot.json": json.dumps({**tree, "data": {"snapshot": text}})}
+
+
+def test_a_change_of_topology_names_levels_and_nodes_and_what_needs_a_cluster(bench: Bench) -> None:
+    bench.accept(hall(ZONE) | snapshot(n1="a", n2="a", n3="a"))
+    (plan,) = touching(bench, snapshot(n1="a", n2="b", n4="a")).plans
+    assert plan.object == "TopologySource.worker.gpustack.ai/hall"
+    assert plan.lines[:-1] == ("Nodes added (1): n4", "Nodes relabelled (1): n2", "Nodes dropped (1): n3")
+    assert "gitops-ctl plan topology" in plan.lines[-1]
+    (plan,) = touching(bench, hall(ZONE, RACK)).plans
+    assert plan.lines[:-1] == (f"Levels: {ZONE} > {RACK}; before: {ZONE}",)
+    (plan,) = check_pull(bench.order(bench.head(delete=tuple(hall()), signer=bench.team["ann"]))).plans
+    assert "Nodes dropped (3): n1, n2, n3" in plan.lines
+    assert touching(bench, hall(ZONE, RACK), is_fork=True).plans == ()
+    assert touching(bench, {SPRING: intent()}).plan_count == 1
