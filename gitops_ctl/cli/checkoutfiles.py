@@ -1,6 +1,7 @@
 """The files of a checkout, read as a whole for a search; a folder that is no checkout is refused before anything of it is read."""
 
 import os
+import posixpath
 import stat
 from collections.abc import Iterator
 from pathlib import Path
@@ -47,6 +48,19 @@ def require_checkout(root: Path) -> None:
     for number, _ in enumerate(_entries(root), start=1):
         if number > MOST_ENTRIES:
             raise _too_much(root, f"more than {MOST_ENTRIES} files and folders")
+
+
+def repository_path(text: str) -> str:
+    """A path as Git and the trust policy spell it: another spelling would match other rules than the file does.
+
+    Raises:
+        Refused: USAGE; it names no file inside a repository.
+    """
+    path = posixpath.normpath(text)
+    if not text.isprintable() or path.partition("/")[0] in ("", ".", ".."):
+        hint = "name the file from the root of the repository, such as clusters/north.yaml"
+        raise Refused(f"{text!r} is no path inside a repository", code=ErrorCode.USAGE, hint=hint)
+    return path
 
 
 def _entries(root: Path) -> Iterator[os.DirEntry[str]]:

@@ -3,10 +3,9 @@
 Both commands are offline: they open no connection and start nothing (cni-switch.md, section 5.3).
 """
 
-import difflib
 import stat
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, Literal
 
@@ -15,7 +14,18 @@ import click
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.cli.checkoutfiles import files_below, require_checkout
 from gitops_ctl.cli.output import Format, Result, Table, clean, output_option, write_result
-from gitops_ctl.cli.preparing import CHANGED, SAME, Place, annotation_edits, places_in, replace_file, show_change
+from gitops_ctl.cli.preparing import (
+    CHANGED,
+    SAME,
+    Place,
+    annotation_edits,
+    difference,
+    places_in,
+    replace_file,
+    say_what_to_sign,
+    show_change,
+    show_lines,
+)
 from gitops_ctl.cni.announcement import announcement
 from gitops_ctl.cni.values import Locator, ValuesPlan, ValuesRefused, Wanted, plan_values
 from gitops_ctl.core.codes import ErrorCode
@@ -61,12 +71,12 @@ def values(  # noqa: PLR0913 - one parameter for each option
         plan = _plan(files, locator, Wanted(target, kube_prism_port=port))
     except ValuesRefused as refused:
         raise _with_candidates(refused) from None
-    changed = _changed(files, plan)
+    diff = list(_differences(files, plan))
     if output in (Format.TABLE, Format.WIDE):
-        _say(plan, _difference(files, changed))
+        _say(plan, diff)
     else:
-        write_result(_result(plan, target, _difference(files, changed)), form=output)
-    return CHANGED if changed else SAME
+        write_result(_result(plan, target, diff), form=output)
+    return CHANGED if diff else SAME
 
 
 @cni.command("kube-proxy")
@@ -84,19 +94,19 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
     edits = (*_field_edits(place, mode), *annotation_edits(place, name=ANNOTATION_CONFIRM_SWITCH, value=mode))
     shown = place.file.relative_to(root)
     if not edits:
-        click.echo(f"nothing to do: {place.id} in {shown} names {mode} in the field and in the consent already")
+        click.echo(clean(f"nothing to do: {place.id} in {shown} names {mode} in the field and in the consent already"))
         return SAME
     try:
         fresh = splice(place.text, edits)
     except SpliceRefused as refused:
         raise SpliceRefused(refused.why, refused.message, subject=str(shown), hint=_by_hand(mode)) from None
-    replace_file(place.file, fresh)
+    replace_file(place.file, fresh, before=place.text)
     show_change(shown, before=place.text, after=fresh)
     old = str(before) if before is not ABSENT else _DEFAULT_MODE
     other = old if old != mode else {"enabled": "replaced", "replaced": "enabled"}[mode]
     machines = _machines(root, place)
-    click.echo(f"\n{announcement(place.id.name, before=other, after=mode, machines=machines)}")
-    click.echo(f"\nRead the change, then sign it:\n  git -C {root} add {shown}\n  git -C {root} commit -S")
+    told = announcement(place.id.name, before=other, after=mode, machines=machines)
+    say_what_to_sign(shown, meaning=f"{told}\n", root=root)
     return CHANGED
 
 
@@ -164,40 +174,22 @@ def _with_candidates(refused: ValuesRefused) -> ValuesRefused:
     return ValuesRefused(refused.reason, "\n".join(lines), by_hand=refused.by_hand, subject=refused.subject)
 
 
-@dataclass(frozen=True, slots=True)
-class _Change:
-    file: str
-    text: bytes
+def _differences(files: dict[str, bytes], plan: ValuesPlan) -> Iterator[str]:
+    for name in dict.fromkeys(file for file, _ in plan.edits):
+        after = splice(files[name], [edit for file, edit in plan.edits if file == name])
+        yield from difference(name, before=files[name], after=after)
 
 
-def _changed(files: dict[str, bytes], plan: ValuesPlan) -> list[_Change]:
-    names = dict.fromkeys(file for file, _ in plan.edits)
-    return [_Change(name, splice(files[name], [edit for file, edit in plan.edits if file == name])) for name in names]
-
-
-def _difference(files: dict[str, bytes], changes: list[_Change]) -> list[str]:
-    """A unified diff that `git apply` takes."""
-    lines: list[str] = []
-    for change in changes:
-        old, new = (data.decode().splitlines(keepends=True) for data in (files[change.file], change.text))
-        for line in difflib.unified_diff(old, new, f"a/{change.file}", f"b/{change.file}"):
-            lines.append(line.removesuffix("\n"))
-            if not line.endswith("\n"):
-                lines.append("\\ No newline at end of file")
-    return lines
-
-
-def _say(plan: ValuesPlan, difference: list[str]) -> None:
+def _say(plan: ValuesPlan, diff: list[str]) -> None:
     click.echo(f"shape {plan.shape}: {clean(plan.why)}")
     for warning in plan.warnings:
         click.echo(f"note: {clean(warning)}")
-    if not difference:
+    if not diff:
         click.echo("nothing to change: the values are there already")
-    for line in difference:
-        click.echo("".join(sign if sign.isprintable() or sign == "\t" else " " for sign in line))
+    show_lines(diff)
 
 
-def _result(plan: ValuesPlan, target: Mode, difference: list[str]) -> Result:
+def _result(plan: ValuesPlan, target: Mode, diff: list[str]) -> Result:
     place = plan.place
     data: JsonObject = {
         "target": target,
@@ -214,7 +206,7 @@ def _result(plan: ValuesPlan, target: Mode, difference: list[str]) -> Result:
         "byHand": plan.by_hand,
         "warnings": list(plan.warnings),
         "changes": [_change_tree(file, edit) for file, edit in plan.edits],
-        "diff": difference,
+        "diff": diff,
     }
     names = tuple(dict.fromkeys(file for file, _ in plan.edits))
     return Result("CiliumValues", data, Table((), ()), names)

@@ -17,6 +17,7 @@ from gitops_ctl.api.names import (
     API_VERSION,
 )
 from gitops_ctl.api.trust_policy import ConsentVerb, parse_consent
+from gitops_ctl.cli.checkoutfiles import repository_path
 from gitops_ctl.cli.preparing import (
     CHANGED,
     SAME,
@@ -138,7 +139,13 @@ def _require(annotation: str, value: str, place: Place) -> None:
 
 @consent.command()
 @click.option("--verb", required=True, type=click.Choice(get_args(ConsentVerb)), help="What the change is.")
-@click.option("--path", required=True, metavar="PATH", help="File that will change, from the root of the repository.")
+@click.option(
+    "--path",
+    required=True,
+    type=repository_path,
+    metavar="PATH",
+    help="File that will change, from the root of the repository.",
+)
 @click.option(
     "--result",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
@@ -184,7 +191,7 @@ def agree(root: Path, *, verb: str, path: str, blob: str, days: int) -> int:
     }
     parse_consent(tree)
     text = yaml.safe_dump(dict(tree), sort_keys=False).encode()
-    replace_file(target, text)
+    replace_file(target, text, before=before)
     show_change(_shown(target), before=before, after=text)
     what = f"that {path} goes" if blob == GONE else f"that {path} becomes the blob {blob}"
     meaning = (

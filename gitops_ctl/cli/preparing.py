@@ -4,14 +4,20 @@ Nothing is committed and nothing is sent: signing belongs to the person's own Gi
 """
 
 import difflib
+import fcntl
+import io
 import os
+import shlex
 import stat
-from collections.abc import Iterator, Sequence
+import tempfile
+from collections.abc import Iterable, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 import click
 
+from gitops_ctl.cli.output import clean
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -145,40 +151,75 @@ def carry_out(place: Place, edits: Sequence[Edit], *, meaning: str, known: str) 
         SpliceRefused: the text cannot be edited in place; nothing was written.
     """
     if not edits:
-        click.echo(f"nothing to do: {known}")
+        click.echo(f"nothing to do: {clean(known)}")
         return SAME
     changed = splice(place.text, edits)
-    replace_file(place.file, changed)
+    replace_file(place.file, changed, before=place.text)
     show_change(place.file, before=place.text, after=changed)
     say_what_to_sign(place.file, meaning=meaning)
     return CHANGED
 
 
-def replace_file(file: Path, data: bytes) -> None:
-    """Write a whole file or nothing."""
+def replace_file(file: Path, data: bytes, *, before: bytes) -> None:
+    """Write a whole file or nothing, when it still holds `before`; empty for a file that is not there.
+
+    Raises:
+        Refused: somebody else wrote it meanwhile.
+    """
     file.parent.mkdir(parents=True, exist_ok=True)
-    temporary = file.with_name(f".{file.name}.{os.getpid()}")
     try:
-        temporary.write_bytes(data)
-        if file.exists():
-            temporary.chmod(file.stat().st_mode)
-        temporary.replace(file)
+        with tempfile.TemporaryDirectory(prefix=".prepared-", dir=file.parent) as folder, _turn_in(file.parent):
+            temporary = Path(folder) / "file"
+            temporary.write_bytes(data)
+            if (plain_file(file) if file.exists() else b"") != before:
+                what = "was changed by somebody else meanwhile; nothing was written"
+                raise Refused(what, code=ErrorCode.USAGE, subject=str(file), hint="run the command again")
+            if file.exists():
+                temporary.chmod(file.stat().st_mode)
+            temporary.replace(file)
+    except OSError as error:
+        raise OSError(error.errno, error.strerror, str(file)) from error
+
+
+@contextmanager
+def _turn_in(folder: Path) -> Iterator[None]:
+    """One command at a time compares and replaces in a folder, where its file system has locks."""
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        with suppress(OSError):
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
     finally:
-        temporary.unlink(missing_ok=True)
+        os.close(descriptor)
+
+
+def difference(file: str, *, before: bytes, after: bytes) -> Iterator[str]:
+    """A unified diff that `git apply` takes, without line feeds; as for Git, nothing else ends a line."""
+    old, new = ([line.decode(errors="replace") for line in io.BytesIO(data)] for data in (before, after))
+    for line in difflib.unified_diff(old, new, f"a/{file}" if before else "/dev/null", f"b/{file}"):
+        yield line.removesuffix("\n")
+        if not line.endswith("\n"):
+            yield "\\ No newline at end of file"
+
+
+def show_lines(lines: Iterable[str]) -> None:
+    """Lines of files, without what could steer a terminal."""
+    for line in lines:
+        click.echo("\t".join(map(clean, line.removesuffix("\r").split("\t"))))
 
 
 def show_change(file: Path, *, before: bytes, after: bytes) -> None:
     """The change as a unified diff."""
-    lines = difflib.unified_diff(
-        before.decode(errors="replace").splitlines(keepends=True),
-        after.decode(errors="replace").splitlines(keepends=True),
-        f"a/{file}" if before else "/dev/null",
-        f"b/{file}",
+    show_lines(difference(str(file), before=before, after=after))
+
+
+def say_what_to_sign(file: Path, *, meaning: str, root: Path | None = None) -> None:
+    """What the commit says, and how it is made; `file` lies below `root`, or below the current folder.
+
+    People paste these commands, and names of files are anybody's: they are quoted.
+    """
+    git = "git" if root is None else f"git -C {shlex.quote(str(root))}"
+    name = shlex.quote(f"./{file}" if str(file).startswith("-") else str(file))
+    show_lines(
+        ("", *meaning.split("\n"), "Read the change, then sign it:", f"  {git} add {name}", f"  {git} commit -S")
     )
-    for line in lines:
-        click.echo(line.rstrip("\n"))
-
-
-def say_what_to_sign(file: Path, *, meaning: str) -> None:
-    """What the commit says, and how it is made."""
-    click.echo(f"\n{meaning}\nRead the change, then sign it:\n  git add {file}\n  git commit -S")

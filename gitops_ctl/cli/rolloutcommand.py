@@ -239,7 +239,7 @@ def _write(place: Place, changed: bytes, meaning: str) -> int:
     if changed == place.text:
         click.echo(f"nothing to do: {place.id} in {place.file} says so already")
         return SAME
-    replace_file(place.file, changed)
+    replace_file(place.file, changed, before=place.text)
     show_change(place.file, before=place.text, after=changed)
     say_what_to_sign(place.file, meaning=meaning)
     return CHANGED

@@ -9,6 +9,7 @@ import click
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.trust_policy import RuleVerb
+from gitops_ctl.cli.checkoutfiles import repository_path
 from gitops_ctl.cli.history import RangeText, open_checkout
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
@@ -72,15 +73,22 @@ def test(  # noqa: PLR0913 - one parameter for each option
     The policy is the one of the checkout, or the file given with --policy.  Exit code 0: yes, or no commit is judged
     differently; 1: no; 2: a commit is judged differently.
     """
-    source = file or directory / policy_path
-    if not source.is_file():
-        raise Refused(f"there is no trust policy at {source}", code=ErrorCode.USAGE, hint="give one with --policy")
-    policy = load_policy(source.read_bytes(), path=policy_path)
+    policy = load_policy(_policy_text(file or directory / policy_path), path=policy_path)
     if history is not None and not question:
         return _replay(policy, history, policy_path=policy_path, directory=directory, output=output)
     if len(question) != 3 or history is not None:
         raise click.UsageError("give PERSON VERB PATH, or --history RANGE")
     return _answer(policy, *question, kind=GroupKind.parse(kind) if kind else None, output=output)
+
+
+def _policy_text(source: Path) -> bytes:
+    try:
+        if source.is_file():
+            return source.read_bytes()
+        what = f"there is no trust policy at {source}"
+    except OSError as error:
+        what = f"the trust policy at {source} cannot be read: {error.strerror}"
+    raise Refused(what, code=ErrorCode.USAGE, hint="give one with --policy")
 
 
 def _answer(policy: TrustPolicy, person: str, verb: str, path: str, *, kind: GroupKind | None, output: Format) -> int:
@@ -90,9 +98,11 @@ def _answer(policy: TrustPolicy, person: str, verb: str, path: str, *, kind: Gro
         )
     if verb not in get_args(RuleVerb):
         raise Refused(f"there is no verb {verb}", code=ErrorCode.USAGE, hint=f"known: {', '.join(get_args(RuleVerb))}")
+    path = path if verb == "merge" else repository_path(path)
     rule = policy.merge_rule() if verb == "merge" else policy.rule_for(path=path, verb=verb, kind=kind)
     may = rule is not None and policy.holds_role(person, rule.roles)
-    conditions = _conditions(policy, rule, verb=verb)
+    others = _other_kinds(policy, rule, verb=verb, path=path) if kind is None or not kind.group else ""
+    conditions = ", ".join(filter(None, (_conditions(policy, rule, verb=verb), others)))
     data: JsonObject = {
         "person": person,
         "verb": verb,
@@ -104,6 +114,13 @@ def _answer(policy: TrustPolicy, person: str, verb: str, path: str, *, kind: Gro
     row = ("yes" if may else "no", str(rule) if rule else "no rule gives this verb here", conditions)
     write_result(Result("TrustAnswer", data, Table(("MAY", "RULE", "CONDITIONS"), (row,))), form=output)
     return 0 if may else EXIT_NO
+
+
+def _other_kinds(policy: TrustPolicy, rule: PolicyRule | None, *, verb: str, path: str) -> str:
+    """The kinds that the answer does not hold for, because a rule of their own decides."""
+    named = sorted({kind for each in policy.rules if verb in each.verbs for kind in each.kinds or ()})
+    others = [str(kind) for kind in named if policy.rule_for(path=path, verb=verb, kind=kind) is not rule]
+    return f"another rule decides with --kind {' or '.join(others)}" if others else ""
 
 
 def _conditions(policy: TrustPolicy, rule: PolicyRule | None, *, verb: str) -> str:

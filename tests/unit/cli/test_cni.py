@@ -198,3 +198,10 @@ def test_values_of_a_file_under_a_key_need_that_key(root, capsys):
     (root / "wrapped.yaml").write_text("net:\n  cilium:\n    kubeProxyReplacement: false\n")
     assert run(["cni", "values", "wrapped.yaml", "--key-prefix", "net.cilium"]) == 2
     assert "+    kubeProxyReplacement: true" in capsys.readouterr().out
+
+
+def test_both_commands_need_no_cluster_and_open_no_socket(root, monkeypatch):
+    monkeypatch.setenv("KUBECONFIG", str(root / "none"))
+    with monkeypatch.context() as offline:
+        offline.setattr("socket.socket.__init__", lambda *_, **__: pytest.fail("a socket is opened"))
+        assert (run(["cni", "values", "."]), run(["cni", "kube-proxy", "replaced"])) == (2, 2)

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.cli import preparing
 from gitops_ctl.cli.main import run
 from gitops_ctl.documents.splicetext import LARGEST_BYTES
 
@@ -124,3 +125,33 @@ def test_a_repository_that_git_cannot_read_is_told_and_is_no_bug(capsys: pytest.
     error = capsys.readouterr().err
     assert "the last commit cannot be read" in error
     assert "GC9001" not in error
+
+
+def test_what_somebody_else_writes_meanwhile_is_not_lost(
+    monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    file, splice = Path("north.yaml"), preparing.splice
+    file.write_text(CLUSTER)
+    monkeypatch.setattr(preparing, "splice", lambda *given: file.write_text(f"{CLUSTER}# mine\n") and splice(*given))
+    assert run(SWITCH) == 1
+    assert "changed by somebody else" in capsys.readouterr().err
+    assert file.read_text() == f"{CLUSTER}# mine\n"
+
+
+@pytest.mark.parametrize(
+    "name", ["a;touch owned;b.yaml", "-A b.yaml", f"{'n' * 250}.yaml"], ids=["shell", "option", "long"]
+)
+def test_the_command_to_paste_adds_the_file_whatever_it_is_called(
+    name: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    Path(name).write_text(CLUSTER)
+    assert run(["cni", "kube-proxy", "replaced"]) == 2
+    subprocess.run(["sh", "-c", capsys.readouterr().out.splitlines()[-2]], check=True)
+    assert subprocess.check_output(["git", "ls-files"], text=True) == f"{name}\n"
+    assert not Path("owned").exists()
+
+
+def test_nothing_of_a_file_steers_the_terminal_of_who_signs(capsys: pytest.CaptureFixture[str]) -> None:
+    Path("north.yaml").write_text(CLUSTER.replace("name: north", 'name: "north\\r\\b"  # \u202e'))
+    assert (run(SWITCH), run(SWITCH)) == (2, 0)
+    assert capsys.readouterr().out.replace("\n", "").isprintable()

@@ -9,7 +9,7 @@ from gitops_ctl.cli.main import run
 from gitops_ctl.trust.policy import load_policy
 from tests.support.git_keys import GpgHome, GpgKey
 from tests.support.git_repos import RepoBuilder
-from tests.support.trust import POLICY_PATH, Story, Team, config_map, person, ssh_line
+from tests.support.trust import DEFAULT_RULES, POLICY_PATH, Story, Team, config_map, person, ssh_line
 
 A = "clusters/a.yaml"
 
@@ -162,6 +162,8 @@ def test_trust_show_warns_of_a_policy_that_nobody_could_change(tmp_path: Path, t
         (("ann", "edit", A), 0, "rule 4"),
         (("bob", "edit", A), 1, "rule 4"),
         (("ann", "edit", "elsewhere.txt"), 1, ""),
+        (("ann", "edit", f"./{A}"), 0, "rule 4"),
+        (("ann", "edit", "clusters/../elsewhere.txt"), 1, ""),
         (("adm", "merge", "."), 0, "rule 5"),
     ],
 )
@@ -169,6 +171,26 @@ def test_trust_test_says_whether_a_person_may_and_by_which_rule(story: Story, ca
     found = _json(capsys, "trust", "test", *question, "-C", str(story.repo.path), code=code)
     assert found["may"] is (code == 0)
     assert found["rule"].startswith(rule)
+
+
+@pytest.mark.parametrize("path", ["", "/clusters/a.yaml", "../a.yaml", "clusters/\udcff"], ids=ascii)
+def test_a_path_outside_of_the_repository_is_an_error_and_no_answer(story: Story, capsys, path: str) -> None:
+    assert run(["trust", "test", "ann", "edit", path, "-C", str(story.repo.path)]) == 1
+    assert "is no path inside a repository" in capsys.readouterr().err
+
+
+def test_a_policy_that_cannot_be_read_is_told_and_is_no_bug(capsys) -> None:
+    assert run(["trust", "test", "ann", "edit", A, "--policy-path", "x" * 300]) == 1
+    assert "cannot be read: File name too long" in capsys.readouterr().err
+
+
+def test_trust_test_says_for_which_kinds_its_yes_does_not_hold(team: Team, tmp_path: Path, capsys) -> None:
+    kind, policy = "TalosCluster.ichor.maesh.dev", tmp_path / "policy.yaml"
+    policy.write_text(team.policy(rules=[{"kinds": [kind], "verbs": ["edit"], "roles": ["admin"]}, *DEFAULT_RULES]))
+    question = ("trust", "test", "ann", "edit", A, "--policy", str(policy))
+    for more in ((), ("--kind", "TalosCluster")):
+        assert _json(capsys, *question, *more)["conditions"] == f"another rule decides with --kind {kind}"
+    assert _json(capsys, *question, "--kind", kind, code=1)["conditions"] == ""
 
 
 def test_trust_test_names_the_commits_that_another_policy_would_judge_differently(
