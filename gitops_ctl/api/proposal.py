@@ -138,6 +138,12 @@ class ProposalStatus(Model):
     last_handled_reopen_at: ShortText | None = None
     """The last `reopen-at` annotation that was answered."""
     phase: Phase | None = None
+    source: DnsName | None = None
+    """The GitSource through which the branch was pushed."""
+    repository: Annotated[str, Field(max_length=2048)] = ""
+    """Host and path of its repository."""
+    repository_id: Annotated[str, Field(max_length=64, alias="repositoryID")] = ""
+    """The forge's id of that repository; another one under the same name gets nothing until a person asks for it."""
     branch: Annotated[str, Field(max_length=128)] = ""
     number: Count = 0
     """Of the pull request; 0 while there is none, and for plain Git."""

@@ -18,12 +18,13 @@ from gitops_ctl.forge.branchname import MOST_SUFFIX, branch_name, number_of, wit
 from gitops_ctl.forge.content import FileEdit, edit_digest
 from gitops_ctl.forge.conversation import CLOSE_MARKER, OPEN_MARKER
 from gitops_ctl.forge.desk import Authorship, BaseView, Desk
-from gitops_ctl.forge.errors import AlreadyExists, BaseMissing, ForbiddenOrMissing
-from gitops_ctl.forge.marker import Marker, read_marker, same_body, search_text, with_block
+from gitops_ctl.forge.errors import AlreadyExists, BaseMissing
+from gitops_ctl.forge.lookup import PullLookup
+from gitops_ctl.forge.marker import Marker, read_marker, same_body, with_block
 from gitops_ctl.forge.model import Action, Decision, Ended, Facts, Pull, Refresh, Remembered, Tip, Wanted
-from gitops_ctl.forge.neutral import MergeState, PullRequest, Repository, Review
+from gitops_ctl.forge.neutral import MergeState, PullRequest, Review
 from gitops_ctl.forge.plan import decide
-from gitops_ctl.forge.project import base_missing, of_project, project_of
+from gitops_ctl.forge.project import base_missing, project_of, require_same
 from gitops_ctl.forge.text import Told, body_of, commit_message, diff_of, title_of
 from gitops_ctl.git.pushing import PushRefused
 
@@ -116,7 +117,7 @@ class Carrier:
         self._record = record
         self._clock = clock
         self._warning = ""
-        self._project: Repository | None = None
+        self._lookup: PullLookup | None = None
 
     async def run(self) -> Outcome:
         """Look, decide, act.
@@ -126,15 +127,18 @@ class Carrier:
             PushRefused, LeaseLost, BaseMissing and the errors of the forge: see there.
         """
         if self._forge is None:
-            return await self._pass()
-        self._project = await project_of(self._forge)
+            return await self._pass(None)
+        asked, project = self._asked, await project_of(self._forge)
+        if not asked.reopen:
+            require_same(project, self.remembered)
+        self._lookup = PullLookup(self._forge, project, asked.told.purpose, asked.first_branch, self._desk.base_branch)
+        pull, self.remembered = await self._lookup.find(replace(self.remembered, repository_id=project.id))
         try:
-            return await self._pass()
+            return await self._pass(pull)
         except BaseMissing as error:
-            raise base_missing(error, self._project) from error
+            raise base_missing(error, project) from error
 
-    async def _pass(self) -> Outcome:
-        pull = await self._find_pull()
+    async def _pass(self, pull: PullRequest | None) -> Outcome:
         view = await self._view(pull)
         seen, decision = await self._choose(pull, view)
         if decision.action not in _RECORDED:
@@ -147,51 +151,11 @@ class Carrier:
 
     # -- look --------------------------------------------------------------------------------------------------------
 
-    async def _find_pull(self) -> PullRequest | None:
-        """The pull request of this purpose: the remembered one, else the open one of the branch, else by its marker (rule 6)."""
-        if self._forge is None:
-            return None
-        branch = self.remembered.branch or self._asked.first_branch
-        if self.remembered.number and (known := await self._known(self.remembered.number)) is not None:
-            if known.state == "open" or known.head.branch == branch:
-                return known
-            # It was given up for a branch of another name, whose pull request was not recorded, or not made.
-            return await self._open_one(branch)
-        found = await self._open_one(branch) or await self._find_marked()
-        self.remembered = replace(self.remembered, number=0, url="")
-        return found
-
-    async def _known(self, number: int) -> PullRequest | None:
-        """The one that is remembered; None when the number is another's now: the repository was deleted and made anew.
-
-        A token that may not see it fails at the next call.
-        """
-        assert self._forge is not None
-        try:
-            known = self._here(await self._forge.get(number))
-        except ForbiddenOrMissing:
-            return None
-        first, branch = self._asked.first_branch, known.head.branch
-        is_ours = branch == self.remembered.branch or number_of(branch, first=first) > 0
-        return known if is_ours and not known.is_fork else None
-
     async def _take_up(self, pull: PullRequest) -> None:
         """Take back what we said when we closed one that a person opened again: who closes it next says no."""
         if self.remembered.phase != "Open" and await self._closed_by_us(pull):
             assert self._forge is not None
             await self._forge.put_comment(pull, marker=CLOSE_MARKER, text=f"Taken up again.\n\n{OPEN_MARKER}")
-
-    async def _find_marked(self) -> PullRequest | None:
-        assert self._forge is not None
-        purpose = self._asked.told.purpose
-        fits = []
-        for pr in await self._forge.find_by_marker(search_text(purpose)):
-            marker = read_marker(self._here(pr).body)
-            known = isinstance(marker, Marker) and marker.purpose == purpose
-            named = number_of(pr.head.branch, first=self._asked.first_branch)
-            if known and named and not pr.is_fork and pr.base.branch == self._desk.base_branch:
-                fits.append(pr)
-        return max(fits, key=lambda pr: (pr.state == "open", pr.number), default=None)
 
     async def _view(self, pull: PullRequest | None) -> BaseView | None:
         """The edits on the present base; None when nothing is wanted any more and they cannot be made."""
@@ -227,28 +191,26 @@ class Carrier:
         raise BlockedError(f"the names {first} to {with_suffix(first, MOST_SUFFIX)} are all taken")
 
     async def _open_one(self, branch: str) -> PullRequest | None:
-        if self._forge is None:
-            return None
-        found = await self._forge.find_open(branch, base=self._desk.base_branch)
-        return self._here(found) if found is not None else None
-
-    def _here(self, pull: PullRequest) -> PullRequest:
-        assert self._project is not None
-        return of_project(pull, self._project)
+        return await self._lookup.open_one(branch) if self._lookup is not None else None
 
     async def _tip(self, branch: str, *, pull: PullRequest | None, view: BaseView | None) -> Tip | None:
         commit = await self._desk.tip_of(branch)
         if commit is None:
             return None
-        marker = read_marker(pull.body) if pull is not None else None
-        known = {self.remembered.head, self.remembered.pushing}
-        if isinstance(marker, Marker):
-            known.add(marker.head)
-        if commit not in known and not await self._would_be(branch, commit, view):
+        if not await self._is_ours(branch, commit, pull=pull, view=view):
             return Tip(commit, ours=False)
         if view is None or self._asked.ended:
             return Tip(commit, ours=True)
         return await self._desk.look(branch, commit, base=view, edits=self._asked.edits)
+
+    async def _is_ours(self, branch: str, commit: str, *, pull: PullRequest | None, view: BaseView | None) -> bool:
+        """Whether we made the tip.  People can edit the marker, so a commit that only it names must carry our signature."""
+        if commit in (self.remembered.head, self.remembered.pushing):
+            return True
+        marker = self._marker_of(pull)
+        if marker is not None and marker.head == commit:
+            return await self._desk.is_signed(branch, commit, signer=self._by.signer)
+        return await self._would_be(branch, commit, view)
 
     async def _would_be(self, branch: str, commit: str, view: BaseView | None) -> bool:
         """Whether it is the commit that we would make, but for a signature of ours that is another each time: nobody else made it."""
@@ -297,6 +259,7 @@ class Carrier:
             closed_for=whole.closed_for if whole else (),
             text_differs=whole is not None and not same_body(pull.body, self._body(pull, whole, view)),
             marked=whole is not None,
+            other_base=pull.base.branch != self._desk.base_branch,
         )
 
     async def _closed_by_us(self, pull: PullRequest) -> bool:
@@ -477,7 +440,7 @@ class Carrier:
             self.remembered = replace(self.remembered, number=pull.number, url=pull.url)
             marker = read_marker(pull.body)
             if not self.remembered.head and isinstance(marker, Marker):
-                self.remembered = replace(self.remembered, head=marker.head, base=marker.base, content=marker.content)
+                self.remembered = replace(self.remembered, base=marker.base, content=marker.content)
         if not self.remembered.head and tip is not None and tip.ours:
             self.remembered = replace(self.remembered, head=tip.commit)
         self.remembered = replace(

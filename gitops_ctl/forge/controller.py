@@ -6,10 +6,10 @@ its pull request is closed, for ten minutes at most: a forge that is gone never 
 
 import asyncio
 import math
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Sequence
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from pathlib import Path
 from typing import Final
 from weakref import WeakValueDictionary
 
@@ -26,7 +26,6 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.core.clock import Clock, from_rfc3339
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import (
     BlockedError,
     Conflict,
@@ -36,31 +35,22 @@ from gitops_ctl.core.errors import (
     TransientError,
     Unavailable,
 )
-from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, list_at, object_at, text_at
 from gitops_ctl.forge import access
 from gitops_ctl.forge.adapter import ForgeAdapter
-from gitops_ctl.forge.adapters import forge_adapter
 from gitops_ctl.forge.branchname import branch_name
 from gitops_ctl.forge.carrier import Asked, Carrier, Outcome
 from gitops_ctl.forge.content import edits_of
-from gitops_ctl.forge.desk import Authorship, Desk, Git
 from gitops_ctl.forge.errors import TokenRejected
 from gitops_ctl.forge.model import Action, Decision, Ended, Refresh, Remembered
+from gitops_ctl.forge.ports import Ports, authorship_of, desk_of
 from gitops_ctl.forge.summarise import NEEDS_A_PERSON, Found, durable, remembered_of, status_of
 from gitops_ctl.forge.text import Told, by_hand
-from gitops_ctl.git.repository import CloneCache
-from gitops_ctl.git.transport import FetchLimits, FetchRequest, Ref
 from gitops_ctl.git.url import parse_url
-from gitops_ctl.git.writing import Identity
-from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.expectations import DEADLINE_S, has_reached
 from gitops_ctl.kube.lease import LeadershipLost
-from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.statuswriter import swap_status
-from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.trust.signing import load_signer
 
 OPEN_POLL_S: Final = 60.0
 """An open pull request is looked at again at least this often; a new base tip wakes it earlier."""
@@ -68,28 +58,10 @@ OPEN_POLL_S: Final = 60.0
 REST_POLL_S: Final = 300.0
 DELETION_S: Final = 600.0
 LONGEST_WHY: Final = 32_000
-MOST_BYTES: Final = 500 * 2**20
-LONGEST_S: Final = 120.0
-"""Of one fetch, where the source allows more (forges.md, section 14)."""
 
 log = structlog.get_logger(__name__)
 
 Lookup = Callable[[NamespacedName], JsonObject | None]
-Adapter = Callable[[GitSource, str, bytes | None], ForgeAdapter | None]
-
-
-@dataclass(frozen=True, slots=True)
-class Ports:
-    """Everything that a pass reaches the world through."""
-
-    client: KubeClient
-    resource: Resource
-    git: Git
-    clones: CloneCache
-    events: EventRecorder
-    clock: Clock
-    require_leader: Callable[[], None]
-    adapter: Adapter
 
 
 @dataclass(slots=True)
@@ -123,26 +95,6 @@ class _Memory:
             return shown
         versions = (text_at(tree, "metadata", "resourceVersion") for tree in (shown, self.stored))
         return shown if has_reached(next(versions), wanted=next(versions)) else self.stored
-
-
-def adapter_of(http: HttpClient, clock: Clock) -> Adapter:
-    """Adapters as the sources name them; None for plain Git."""
-
-    def make(source: GitSource, token: str, ca: bytes | None) -> ForgeAdapter | None:
-        forge = source.spec.forge
-        if forge is None or forge.provider == "plain":
-            return None
-        return forge_adapter(
-            forge.provider,
-            base_url=forge.base_url,
-            project=forge.project,
-            token=token,
-            http=http,
-            clock=clock,
-            ca=ca,
-        )
-
-    return make
 
 
 class ProposalController:
@@ -213,25 +165,13 @@ class ProposalController:
         carrier: Carrier | None = None
         hand = ""
         try:
-            edits = edits_of(proposal.spec.changes)
-            hand = by_hand(edits)
-            source = self._source_of(proposal)
+            hand = by_hand(edits_of(proposal.spec.changes))
+            source = self._source_of(proposal, proposal.spec.source_ref.name)
             asked = self._asked(proposal, tree, ended=ended, source=source)
-            forge = await self._forge(source, memory)
-            async with await self._desk(source, proposal) as desk:
-                carrier = Carrier(
-                    asked,
-                    desk=desk,
-                    forge=forge,
-                    by=await self._authorship(source, proposal),
-                    remembered=before,
-                    record=lambda remembered: self._record(remembered, memory),
-                    clock=self._ports.clock,
-                )
+            before = await self._moved_to(source, proposal, asked=asked, memory=memory)
+            async with self._carrier(source, proposal, asked=asked, before=before, memory=memory) as carrier:
                 outcome = await carrier.run()
-                return Found(
-                    carrier.remembered, outcome, by_hand=hand, place=await self._place(source, carrier, outcome)
-                )
+            return Found(carrier.remembered, outcome, by_hand=hand, place=await self._place(source, carrier, outcome))
         except (LeadershipLost, InternalError):
             raise
         except TokenRejected as error:
@@ -247,6 +187,52 @@ class ProposalController:
         remembered = carrier.remembered if carrier is not None else before
         log.info("proposal not carried out", proposal=str(NamespacedName.of(tree)), code=problem.code.label)
         return Found(remembered, error=problem, by_hand=hand if _is_for_a_person(problem) else "")
+
+    @asynccontextmanager
+    async def _carrier(
+        self, source: GitSource, proposal: Proposal, *, asked: Asked, before: Remembered, memory: _Memory
+    ) -> AsyncIterator[Carrier]:
+        forge = await self._forge(source, memory)
+        async with await desk_of(self._ports, source, allow_file=self._allow_file) as desk:
+            yield Carrier(
+                asked,
+                desk=desk,
+                forge=forge,
+                by=await authorship_of(self._ports, source, proposal),
+                remembered=before,
+                record=lambda remembered: self._record(remembered, memory),
+                clock=self._ports.clock,
+            )
+
+    async def _moved_to(self, source: GitSource, proposal: Proposal, *, asked: Asked, memory: _Memory) -> Remembered:
+        """What is remembered about the repository of `source`; a pull request in the one before it is closed first."""
+        before = remembered_of(proposal.status)
+        here = replace(before, source=source.metadata.name, repository=repository_key(source.spec.url))
+        if before.repository in ("", here.repository):
+            return here
+        if why := await self._close_former(proposal, asked=asked, before=before, memory=memory):
+            note = (
+                f"{before.url or before.repository} is not watched any more ({why}); close what is open there by hand"
+            )
+            self._ports.events.emit(memory.stored, type="Warning", reason="LeftBehind", action="Propose", note=note)
+        return replace(here, phase="" if here.phase == "Open" else here.phase, number=0, url="", repository_id="")
+
+    async def _close_former(self, proposal: Proposal, *, asked: Asked, before: Remembered, memory: _Memory) -> str:
+        """Withdraw the change through the source that proposed it; why that will never work, empty when it is done."""
+        if not (before.pushing or (before.head and before.phase in ("Pending", "Open"))):
+            return ""
+        ended = replace(asked, told=replace(asked.told, edits=()), ended="withdrawn", reopen="")
+        try:
+            former = self._source_of(proposal, before.source)
+            if repository_key(former.spec.url) != before.repository:
+                return "its source has another address now"
+            async with self._carrier(former, proposal, asked=ended, before=before, memory=memory) as carrier:
+                await carrier.run()
+        except (LeadershipLost, InternalError, TransientError, Conflict):
+            raise
+        except GitopsError as error:
+            return error.message
+        return ""
 
     # -- what is asked -----------------------------------------------------------------------------------------------
 
@@ -330,8 +316,8 @@ class ProposalController:
 
     # -- with what ---------------------------------------------------------------------------------------------------
 
-    def _source_of(self, proposal: Proposal) -> GitSource:
-        key = NamespacedName(proposal.metadata.namespace, proposal.spec.source_ref.name)
+    def _source_of(self, proposal: Proposal, name: str) -> GitSource:
+        key = NamespacedName(proposal.metadata.namespace, name)
         tree = self._source(key)
         if tree is None:
             raise NotFound("the GitSource does not exist", code=ErrorCode.SOURCE_NOT_FOUND, subject=f"GitSource/{key}")
@@ -357,33 +343,6 @@ class ProposalController:
         memory.token, memory.rejected = token, ""
         ca = await access.read_authorities(self._ports.client, source=source)
         return self._ports.adapter(source, token, ca)
-
-    async def _desk(self, source: GitSource, proposal: Proposal) -> Desk:
-        spec, client = source.spec, self._ports.client
-        request = FetchRequest(
-            url=parse_url(spec.url, allow_file=self._allow_file),
-            repository=Path(),
-            ref=Ref("branch", spec.ref.branch or ""),
-            credentials=await access.read_credentials(client, source=source),
-            ca=await access.read_authorities(client, source=source),
-            known_hosts=await access.read_known_hosts(client, source=source),
-            limits=FetchLimits(
-                objects=spec.limits.objects,
-                bytes=min(spec.limits.bytes, MOST_BYTES),
-                timeout_s=min(to_seconds(spec.timeout), LONGEST_S),
-            ),
-        )
-        push = await access.read_push_credentials(client, source=source)
-        tenant = f"proposals/{proposal.metadata.namespace}/{source.metadata.name}"
-        return Desk(self._ports.git, self._ports.clones, request, push_credentials=push, tenant=tenant)
-
-    async def _authorship(self, source: GitSource, proposal: Proposal) -> Authorship:
-        data, subject = await access.read_signing_key(self._ports.client, source=source)
-        proposer = source.spec.proposer
-        assert proposer is not None
-        signer = load_signer(data, subject=subject, clock=self._ports.clock)
-        created = proposal.metadata.creation_timestamp or ""
-        return Authorship(Identity(proposer.name, proposer.email), from_rfc3339(created), signer)
 
     async def _place(self, source: GitSource, carrier: Carrier, outcome: Outcome) -> str:
         """For plain Git: where the branch is, and how a person opens the change."""

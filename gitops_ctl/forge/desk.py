@@ -149,13 +149,15 @@ class Desk:
 
     async def is_made_twice(self, branch: str, commit: str, *, made: str, signer: Signs) -> bool:
         """Whether the tip of the branch is `made` but for its signature, which is by the same key and never comes out the same."""
-        if signer.repeats:
-            return False
+        return not signer.repeats and await self.is_signed(branch, commit, signer=signer, like=made)
+
+    async def is_signed(self, branch: str, commit: str, *, signer: Signs, like: str = "") -> bool:
+        """Whether `commit` is the tip of the branch and signed by that key; with `like`, over the same bytes as that commit."""
         try:
             fetched = await self._git.fetch(replace(self._request, ref=Ref("branch", branch), shallow_only=True))
         except (NotFound, Refused):
             return False
-        return fetched.tip == commit and await asyncio.to_thread(self._is_made_twice, commit, made, signer)
+        return fetched.tip == commit and await asyncio.to_thread(self._is_signed, commit, like or commit, signer)
 
     async def push(self, branch: str, commit: str, *, base: BaseView, expected: str | None) -> None:
         """Move the server's branch from `expected` to `commit`.
@@ -186,10 +188,10 @@ class Desk:
             return store.contains(commit) and is_ancestor(store, commit, base)
         return False
 
-    def _is_made_twice(self, commit: str, made: str, signer: Signs) -> bool:
+    def _is_signed(self, commit: str, like: str, signer: Signs) -> bool:
         with self._store() as store, suppress(NotFound, Refused):
             there = store.commit(commit)
-            same = there.payload == store.commit(made).payload
+            same = there.payload == store.commit(like).payload
             return same and there.signature is not None and signer.made(there.payload, there.signature)
         return False
 

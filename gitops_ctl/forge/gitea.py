@@ -45,6 +45,10 @@ _ISSUES: Final = "write access to issues"
 _USER: Final = "the scope read:user"
 _STATUSES: Final = "write access to the repository"
 _PAGE: Final = "50"
+_SIGNATURES: Final = (
+    "protection not readable in full: if it requires signed commits, the merge button needs a signing key of the server, "
+    "else merge on a workstation with a signed merge commit"
+)
 
 _REVIEW_STATES: Final[dict[str, ReviewState]] = {
     "APPROVED": "approved",
@@ -195,7 +199,11 @@ class GiteaAdapter:
 
     async def merge_state(self, pr: PullRequest) -> MergeState:
         fresh = await self.get(pr.number)
-        return MergeState.of(fresh, blocked=await self._blocked(fresh) if fresh.state == "open" else ())
+        if fresh.state != "open":
+            return MergeState.of(fresh, blocked=())
+        branch = await self._branch_tree(fresh.base.branch) or {}
+        state = MergeState.of(fresh, blocked=await self._blocked(fresh, branch))
+        return replace(state, notes=await self._signature_notes(fresh)) if bool_at(branch, "protected") else state
 
     async def set_status(self, sha: str, *, context: str, state: StatusState, text: str, url: str = "") -> bool:
         line = status_text(text)
@@ -279,11 +287,16 @@ class GiteaAdapter:
             await self._calls.send("POST", f"{self._root}/issues/{pr.number}/labels", chosen, right=_ISSUES)
         return await self.get(pr.number)
 
-    async def _blocked(self, pr: PullRequest) -> tuple[str, ...]:
+    async def _signature_notes(self, pr: PullRequest) -> tuple[str, ...]:
+        """What required signatures would ask for; only an administrator can read whether they are required."""
+        said = await self.verification(pr.head.sha)
+        unverified = f"the server does not verify the head ({said}): give the signing key to the bot's account"
+        return (_SIGNATURES,) if said == "verified" else (_SIGNATURES, unverified)
+
+    async def _blocked(self, pr: PullRequest, branch: JsonObject) -> tuple[str, ...]:
         """What stands between an open one and its merge, for people."""
         reviews = await self.reviews(pr)
         given = len(approvals(reviews, head=pr.head.sha))
-        branch = await self._branch_tree(pr.base.branch) or {}
         needed = int_at(branch, "required_approvals")
         reasons = ["draft"] if pr.draft else []
         if given < needed:

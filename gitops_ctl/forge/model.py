@@ -27,6 +27,7 @@ class Remembered:
         head, base: our last commit and what it stands on; empty for none.
         pushing: a commit whose push was begun; empty when it was finished.
         declined: digests that a person closed a pull request for.
+        source, repository, repository_id: where all this is: the GitSource, its address in one spelling, the forge's id.
     """
 
     phase: str = ""
@@ -40,6 +41,9 @@ class Remembered:
     pushing_branch: str = ""
     declined: tuple[str, ...] = ()
     reopen_answered: str = ""
+    source: str = ""
+    repository: str = ""
+    repository_id: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,6 +97,7 @@ class Pull:
         closed_for: from its marker.
         text_differs: our block in its body is not what it should be.
         marked: its marker is whole.
+        other_base: it goes into another branch than the one that the source follows.
     """
 
     number: int
@@ -104,6 +109,7 @@ class Pull:
     closed_for: tuple[str, ...] = ()
     text_differs: bool = False
     marked: bool = True
+    other_base: bool = False
 
 
 @dataclass(frozen=True, slots=True)

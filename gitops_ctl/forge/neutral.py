@@ -137,6 +137,7 @@ class MergeState:
 
     Attributes:
         blocked: reasons for people, such as `approvals missing: 1 of 2`; never decided upon.
+        notes: what may stand in the way too, and cannot be read with the rights of the token.
     """
 
     state: PullState
@@ -147,6 +148,7 @@ class MergeState:
     merge_sha: str = ""
     merged_at: datetime | None = None
     merged_by: Account | None = None
+    notes: tuple[str, ...] = ()
 
     @classmethod
     def of(cls, pr: PullRequest, *, blocked: tuple[str, ...]) -> Self:

@@ -11,6 +11,7 @@ OPEN, MERGED, CLOSED, PENDING = "Open", "Merged", "Closed", "Pending"
 DECLINED = "DeclinedByHuman"
 MODIFIED = "ModifiedByOthers"
 DELETED = "BranchDeleted"
+OTHER_BASE = "OtherBase"
 REVERTED = "MergedButNotEffective"
 
 _ENDED = {
@@ -27,15 +28,27 @@ def decide(facts: Facts) -> Decision:
         return _finish(facts, phase="Merged", why="the base branch has the change")
     if facts.wanted.ended:
         return _end(facts)
-    if facts.pull is None:
-        return _without_pull(facts)
-    match facts.pull.state:
+    return _without_pull(facts) if facts.pull is None else _with_pull(facts, facts.pull)
+
+
+def _with_pull(facts: Facts, pull: Pull) -> Decision:
+    if pull.other_base:
+        return _into_other_base(pull)
+    match pull.state:
         case "open":
-            return _open(facts, facts.pull)
+            return _open(facts, pull)
         case "merged":
-            return _merged(facts, facts.pull)
+            return _merged(facts, pull)
         case _:
-            return _closed(facts, facts.pull)
+            return _closed(facts, pull)
+
+
+def _into_other_base(pull: Pull) -> Decision:
+    """A push would bring the whole history of our base into that branch; and what became of it there says nothing about ours."""
+    said = f"pull request {pull.number} goes into another branch than the one that the source follows"
+    if pull.state != "open":
+        return Decision(Action.NEXT_BRANCH, "Pending", PENDING, said)
+    return Decision(Action.COMMENT, "Open", OTHER_BASE, f"{said}: change its base, or close it to get a new one")
 
 
 def _end(facts: Facts) -> Decision:

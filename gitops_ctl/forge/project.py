@@ -6,6 +6,7 @@ itself, and every pull request that it reads has to be one of that very reposito
 
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.errors import BaseMissing, RepositoryUnavailable
+from gitops_ctl.forge.model import Remembered
 from gitops_ctl.forge.neutral import PullRequest, Repository
 
 
@@ -19,6 +20,19 @@ async def project_of(forge: ForgeAdapter) -> Repository:
     if found.archived:
         raise RepositoryUnavailable(f"the project {found.full_name} is archived: it takes nothing")
     return found
+
+
+def require_same(project: Repository, remembered: Remembered) -> None:
+    """Refuse another repository under the name of the one that was pushed to: anybody may have taken a name that became free.
+
+    Raises:
+        RepositoryUnavailable: it is another one.
+    """
+    if (remembered.head or remembered.pushing) and remembered.repository_id not in ("", project.id):
+        raise RepositoryUnavailable(
+            f"{project.full_name} is repository {project.id} now, and the change was proposed to repository "
+            f"{remembered.repository_id}: it was deleted and made anew; if that was meant, run `gitops-ctl propose reopen`"
+        )
 
 
 def of_project(pull: PullRequest, project: Repository) -> PullRequest:

@@ -13,8 +13,9 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
-from gitops_ctl.forge.controller import Adapter, Ports, ProposalController, adapter_of
+from gitops_ctl.forge.controller import ProposalController
 from gitops_ctl.forge.desk import Git
+from gitops_ctl.forge.ports import Adapter, Ports, adapter_of
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.kube.asyncqueue import AsyncQueue
 from gitops_ctl.kube.cache import Change

@@ -1,7 +1,7 @@
 """From what a pass came to, to the status of a Proposal: pure, written once at the end (engineering.md, section 28)."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
 
@@ -14,9 +14,9 @@ from gitops_ctl.core.redact import redact_text
 from gitops_ctl.forge.carrier import Outcome
 from gitops_ctl.forge.model import Remembered
 from gitops_ctl.forge.neutral import MergeState, Review, latest_reviews
-from gitops_ctl.forge.plan import DECLINED, DELETED, MODIFIED, OPEN, REVERTED
+from gitops_ctl.forge.plan import DECLINED, DELETED, MODIFIED, OPEN, OTHER_BASE, REVERTED
 
-NEEDS_A_PERSON: Final = (DECLINED, DELETED, MODIFIED, REVERTED)
+NEEDS_A_PERSON: Final = (DECLINED, DELETED, MODIFIED, OTHER_BASE, REVERTED)
 _FOREIGN: Final = 256
 
 
@@ -51,6 +51,9 @@ def remembered_of(status: ProposalStatus) -> Remembered:
         pushing_branch=status.pushing.branch if status.pushing else "",
         declined=status.declined,
         reopen_answered=status.last_handled_reopen_at or "",
+        source=status.source or "",
+        repository=status.repository,
+        repository_id=status.repository_id,
     )
 
 
@@ -65,6 +68,9 @@ def durable(remembered: Remembered) -> dict[str, JsonValue]:
         "baseCommit": remembered.base,
         "contentHash": remembered.content,
         "lastHandledReopenAt": remembered.reopen_answered,
+        "source": remembered.source,
+        "repository": remembered.repository,
+        "repositoryID": remembered.repository_id,
         "declined": list(remembered.declined),
     }
     if remembered.pushing:
@@ -103,7 +109,9 @@ def _conditions(found: Found) -> Iterator[Condition]:
     else:
         yield Condition("Ready", "True", decision.reason, text)
     if found.outcome.merge is not None:
-        yield _mergeable(found.outcome.merge)
+        merge = found.outcome.merge
+        known = _mergeable(merge)
+        yield replace(known, message=redact_text("; ".join((known.message, *merge.notes))))
 
 
 def _text(found: Found) -> str:
@@ -131,7 +139,7 @@ def _mergeable(merge: MergeState) -> Condition:
     if merge.mergeable is None:
         return Condition("Mergeable", "Unknown", "NotKnown", "the forge does not say")
     if merge.mergeable:
-        return Condition("Mergeable", "True", "Free", "nothing at the forge stands against a merge")
+        return Condition("Mergeable", "True", "Free", "the forge names nothing that stands against a merge")
     return Condition("Mergeable", "False", "Conflicts", "the forge sees a conflict with the base branch")
 
 

@@ -22,10 +22,10 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.forge import access
 from gitops_ctl.forge.adapter import ForgeAdapter
-from gitops_ctl.forge.controller import Adapter
 from gitops_ctl.forge.errors import TokenRejected
 from gitops_ctl.forge.marker import MarkerState, read_marker
 from gitops_ctl.forge.neutral import PullRequest, Repository, StatusState
+from gitops_ctl.forge.ports import Adapter
 from gitops_ctl.forge.project import of_project
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.transport import FetchLimits, FetchRequest, GitTransport, Ref

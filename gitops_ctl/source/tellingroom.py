@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.http import HttpClient
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
-from gitops_ctl.forge.controller import Adapter, adapter_of
+from gitops_ctl.forge.ports import Adapter, adapter_of
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.transport import GitTransport
 from gitops_ctl.kube.asyncqueue import AsyncQueue

@@ -210,6 +210,21 @@ spec:
                 - Superseded
                 - Expired
                 type: string
+              source:
+                maxLength: 253
+                minLength: 1
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                type: string
+                description: The GitSource through which the branch was pushed.
+              repository:
+                description: Host and path of its repository.
+                maxLength: 2048
+                type: string
+              repositoryID:
+                description: The forge's id of that repository; another one under the same name gets nothing until a person
+                  asks for it.
+                maxLength: 64
+                type: string
               branch:
                 maxLength: 128
                 type: string

@@ -5,6 +5,7 @@ In scope: the whole path from the object to the pull request and back.  Out of s
 """
 
 import asyncio
+import shutil
 from collections.abc import AsyncIterator
 from pathlib import Path
 
@@ -184,6 +185,31 @@ async def test_required_signatures_take_the_bots_key_and_refuse_another(desk: Gi
     await desk.secret("proposer", identity=desk.gitea.bot_key.read_text())
     status = (await desk.woken_until("Open"))["status"]
     assert desk.repo.tip(status["branch"]) == status["headCommit"]
+
+
+async def test_a_base_that_requires_signatures_is_explained_although_the_token_cannot_read_that(
+    desk: GiteaDesk, tmp_path: Path
+):
+    await desk.protect("main", require_signed_commits=True)
+    await desk.secret("proposer", identity=SshKey.generate(tmp_path).path.read_text())
+    said = next(one["message"] for one in (await desk.opened())["conditions"] if one["type"] == "Mergeable")
+    assert "if it requires signed commits, the merge button needs a signing key of the server" in said
+    assert "the server does not verify the head (gpg.error.no_gpg_keys_found)" in said
+
+
+async def test_a_repository_that_was_made_anew_under_the_name_gets_nothing_until_a_person_asks(desk: GiteaDesk):
+    before = await desk.opened()
+    assert desk.repo.api("DELETE", "").status == 204
+    shutil.rmtree(desk.repo.checkout)
+    desk.repo = desk.gitea.create_repo(desk.repo.name)
+    await until(lambda: desk.repo.api("GET", "/pulls").status == 200, what="the repository is not empty")
+    await desk.woken_until("RepositoryUnavailable")
+    assert "made anew" in (await desk.ready())["message"]
+    assert [one["name"] for one in desk.repo.api("GET", "/branches").body] == ["main"]
+    await desk.annotate(reopen_at="now")
+    after = (await desk.woken_until("Open"))["status"]
+    assert after["repositoryID"] != before["repositoryID"]
+    assert desk.repo.pull(after["number"])["state"] == "open"
 
 
 async def test_a_persons_branch_of_our_name_stays_untouched(desk: GiteaDesk):

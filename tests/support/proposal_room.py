@@ -57,13 +57,13 @@ class Desk:
     def path(self, plural: str, name: str = "") -> str:
         return f"/apis/gitops-ctl.dev/v1alpha1/namespaces/{self.namespace}/{plural}" + (f"/{name}" if name else "")
 
-    async def source(self, **spec: Any) -> None:
+    async def source(self, name: str = "network", **spec: Any) -> None:
         """Make the GitSource."""
         least = {"ref": {"branch": "main"}, "proposer": PROPOSER}
         tree = {
             "apiVersion": API_VERSION,
             "kind": "GitSource",
-            "metadata": {"name": "network"},
+            "metadata": {"name": name},
             "spec": {**least, **spec},
         }
         await self.admin.create(self.path("gitsources"), tree)
@@ -147,6 +147,8 @@ class Tenant(Desk):
     key: SshKey
     plain: bool = False
     tokens: list[str] = field(default_factory=list)
+    elsewhere: dict[str, FakeForge] = field(default_factory=dict)
+    """Forges of other repositories, by their address."""
 
     async def prepare(self) -> None:
         """Secrets and the GitSource."""
@@ -163,9 +165,9 @@ class Tenant(Desk):
     async def start(self) -> None:
         """A manager begins."""
 
-        def adapter(_source: object, token: str, _ca: bytes | None) -> ForgeAdapter | None:
+        def adapter(source: Any, token: str, _ca: bytes | None) -> ForgeAdapter | None:
             self.tokens.append(token)
-            return None if self.plain else self.forge
+            return None if self.plain else self.elsewhere.get(source.spec.url, self.forge)
 
         http = HttpxClient(clock=self.manager.clock)
         self.room = ProposalRoom(

@@ -5,13 +5,14 @@ from dataclasses import replace
 
 import pytest
 
+from gitops_ctl.forge.model import Remembered
 from gitops_ctl.forge.neutral import Head
 from gitops_ctl.kube.lease import LeadershipLost
-from tests.support.proposals import Crash, Desktop, no_point
+from tests.support.proposals import ADD, REPLACE, Crash, Desktop, no_point
 
 
-def made_anew(desk: Desktop) -> None:
-    """The repository was deleted, and one of the same name and content was made."""
+def restored(desk: Desktop) -> None:
+    """The repository has its id and its content, and nothing of ours: the forge was restored from a backup."""
     desk.forge.pulls.clear()
     desk.forge.said.clear()
     desk.remote.git("branch", "-D", desk.branch)
@@ -25,9 +26,9 @@ def a_persons(desk: Desktop) -> int:
 
 
 @pytest.mark.parametrize("ended", ["", "withdrawn", "superseded", "expired", "deleted"])
-async def test_the_number_of_a_repository_that_was_made_anew_is_not_ours(desk: Desktop, ended: str) -> None:
+async def test_the_number_of_a_repository_that_was_restored_is_not_ours(desk: Desktop, ended: str) -> None:
     await desk.run()
-    made_anew(desk)
+    restored(desk)
     number = a_persons(desk)
     assert number == desk.status.number
     before = desk.forge.pulls[number]
@@ -36,9 +37,9 @@ async def test_the_number_of_a_repository_that_was_made_anew_is_not_ours(desk: D
     assert number not in desk.forge.said
 
 
-async def test_in_a_repository_that_was_made_anew_it_is_proposed_again(desk: Desktop) -> None:
+async def test_in_a_repository_that_was_restored_it_is_proposed_again(desk: Desktop) -> None:
     await desk.run()
-    made_anew(desk)
+    restored(desk)
     number = a_persons(desk)
     assert (await desk.settle()).decision.phase == "Open"
     assert [pull.head.branch for pull in desk.forge.open() if pull.number != number] == [desk.branch]
@@ -47,7 +48,7 @@ async def test_in_a_repository_that_was_made_anew_it_is_proposed_again(desk: Des
 
 async def test_a_number_that_is_not_there_any_more_is_looked_for_by_its_branch(desk: Desktop) -> None:
     await desk.run()
-    made_anew(desk)
+    restored(desk)
     desk.status = replace(desk.status, number=41)
     assert (await desk.settle()).decision.phase == "Open"
     assert desk.status.number == 1
@@ -55,7 +56,7 @@ async def test_a_number_that_is_not_there_any_more_is_looked_for_by_its_branch(d
 
 async def test_a_pull_request_of_a_fork_with_the_number_and_the_branch_of_ours_is_not_ours(desk: Desktop) -> None:
     await desk.run()
-    made_anew(desk)
+    restored(desk)
     number = desk.forge.opened_by_person(desk.branch, body="mine", fork=True)
     desk.forge.pulls[number] = replace(desk.forge.pulls[number], head=Head("fork", desk.branch, "0" * 40))
     await desk.settle(ended="withdrawn")
@@ -114,6 +115,30 @@ async def test_a_manager_that_lost_its_lead_while_it_looked_writes_nothing_to_th
     desk.watch(no_point)
     await desk.run(ended=ended)
     assert desk.forge.calls[act] == calls[act] + 1
+
+
+@pytest.mark.parametrize("memory", ["kept", "lost"])
+async def test_a_marker_that_is_edited_to_name_a_persons_commit_does_not_make_it_ours(
+    desk: Desktop, memory: str
+) -> None:
+    await desk.run()
+    theirs = desk.remote.commit_on(desk.branch, {"mine.yaml": "a: 1\n"})
+    desk.forge.edited_by_person(1, desk.forge.pulls[1].body.replace(desk.status.head, theirs))
+    desk.status = desk.status if memory == "kept" else Remembered()
+    assert (await desk.settle()).decision.reason == "ModifiedByOthers"
+    assert desk.remote.head(desk.branch) == theirs
+
+
+async def test_a_pull_request_into_another_base_gets_no_push_and_closing_it_is_no_no(desk: Desktop) -> None:
+    await desk.run()
+    pull = desk.forge.pulls[1]
+    desk.forge.pulls[1] = replace(pull, base=replace(pull.base, branch="production"))
+    desk.edits = (REPLACE, ADD)
+    assert ((await desk.settle()).decision.reason, len(desk.git.pushes)) == ("OtherBase", 1)
+    desk.edits = (REPLACE,)
+    desk.forge.closed_by_person(1)
+    await desk.settle()
+    assert [(one.number, one.base.branch) for one in desk.forge.open()] == [(2, "main")]
 
 
 def crash_before(name: str) -> Callable[[str, str], None]:

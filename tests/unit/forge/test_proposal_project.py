@@ -62,9 +62,11 @@ async def test_a_pull_request_of_another_repository_is_refused_however_it_is_fou
     if way != "number":
         desk.status = replace(desk.status, number=0)
     desk.edits = (REPLACE, ADD)
-    desk.forge.project = replace(desk.forge.project, id="there")
+    pull = desk.forge.pulls[1]
+    there = {"head": replace(pull.head, repository="there"), "base": replace(pull.base, repository="there")}
+    desk.forge.pulls[1] = replace(pull, **there)
     before = standing(desk)
-    with pytest.raises(RepositoryUnavailable, match="repository there, with pull request 1 of repository here"):
+    with pytest.raises(RepositoryUnavailable, match="repository here, with pull request 1 of repository there"):
         await desk.run()
     left_alone(desk, before)
 
@@ -80,7 +82,8 @@ async def test_one_that_is_found_after_a_lost_creation_is_compared_too(desk: Des
     desk.watch(no_point)
     desk.forge.opened_by_person(desk.branch, body="mine")
     desk.forge.project = replace(desk.forge.project, id="there")
-    with pytest.raises(RepositoryUnavailable):
+    desk.status = replace(desk.status, repository_id="there")
+    with pytest.raises(RepositoryUnavailable, match="with pull request 1 of repository here"):
         await desk.run()
     assert len(desk.forge.pulls) == 1
 

@@ -1,0 +1,94 @@
+"""What a pass over a Proposal works with: its ports, and the adapter, desk and authorship that a source names."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.gitops import GitSource, Proposal
+from gitops_ctl.core.clock import Clock, from_rfc3339
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.http import HttpClient
+from gitops_ctl.forge import access
+from gitops_ctl.forge.adapter import ForgeAdapter
+from gitops_ctl.forge.adapters import forge_adapter
+from gitops_ctl.forge.desk import Authorship, Desk, Git
+from gitops_ctl.git.repository import CloneCache
+from gitops_ctl.git.transport import FetchLimits, FetchRequest, Ref
+from gitops_ctl.git.url import parse_url
+from gitops_ctl.git.writing import Identity
+from gitops_ctl.kube.events import EventRecorder
+from gitops_ctl.kube.mapper import Resource
+from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.trust.signing import load_signer
+
+MOST_BYTES: Final = 500 * 2**20
+LONGEST_S: Final = 120.0
+"""Of one fetch, where the source allows more (forges.md, section 14)."""
+
+Adapter = Callable[[GitSource, str, bytes | None], ForgeAdapter | None]
+
+
+@dataclass(frozen=True, slots=True)
+class Ports:
+    """Everything that a pass reaches the world through."""
+
+    client: KubeClient
+    resource: Resource
+    git: Git
+    clones: CloneCache
+    events: EventRecorder
+    clock: Clock
+    require_leader: Callable[[], None]
+    adapter: Adapter
+
+
+def adapter_of(http: HttpClient, clock: Clock) -> Adapter:
+    """Adapters as the sources name them; None for plain Git."""
+
+    def make(source: GitSource, token: str, ca: bytes | None) -> ForgeAdapter | None:
+        forge = source.spec.forge
+        if forge is None or forge.provider == "plain":
+            return None
+        return forge_adapter(
+            forge.provider,
+            base_url=forge.base_url,
+            project=forge.project,
+            token=token,
+            http=http,
+            clock=clock,
+            ca=ca,
+        )
+
+    return make
+
+
+async def desk_of(ports: Ports, source: GitSource, *, allow_file: bool) -> Desk:
+    """The Git side of a pass, with the credentials and limits of the source."""
+    spec, client = source.spec, ports.client
+    request = FetchRequest(
+        url=parse_url(spec.url, allow_file=allow_file),
+        repository=Path(),
+        ref=Ref("branch", spec.ref.branch or ""),
+        credentials=await access.read_credentials(client, source=source),
+        ca=await access.read_authorities(client, source=source),
+        known_hosts=await access.read_known_hosts(client, source=source),
+        limits=FetchLimits(
+            objects=spec.limits.objects,
+            bytes=min(spec.limits.bytes, MOST_BYTES),
+            timeout_s=min(to_seconds(spec.timeout), LONGEST_S),
+        ),
+    )
+    push = await access.read_push_credentials(client, source=source)
+    tenant = f"proposals/{source.metadata.namespace}/{source.metadata.name}"
+    return Desk(ports.git, ports.clones, request, push_credentials=push, tenant=tenant)
+
+
+async def authorship_of(ports: Ports, source: GitSource, proposal: Proposal) -> Authorship:
+    """The proposer of the source, at the time at which the Proposal was made."""
+    data, subject = await access.read_signing_key(ports.client, source=source)
+    proposer = source.spec.proposer
+    assert proposer is not None
+    signer = load_signer(data, subject=subject, clock=ports.clock)
+    created = proposal.metadata.creation_timestamp or ""
+    return Authorship(Identity(proposer.name, proposer.email), from_rfc3339(created), signer)
