@@ -22,14 +22,18 @@ from gitops_ctl.api.talos_fields import ClusterRef, ConfigPath, Digest, Pending,
 
 DEFAULT_PORT = 50000
 
+_Address = Annotated[str, Field(min_length=1, max_length=261, pattern=patterns.HOST_AND_PORT)]
+
 
 class TalosMachineSpec(Model):
     """One machine and where it answers."""
 
     cluster_ref: Annotated[ClusterRef, FIXED]
     """The cluster that it belongs to."""
-    address: Annotated[str, Field(min_length=1, max_length=261, pattern=patterns.HOST_AND_PORT)]
+    address: _Address
     """IP address or name of the Talos API; the port is 50000 where none is given."""
+    endpoint: _Address | None = None
+    """A control plane that forwards every call to `address`, for a machine that the worker cannot reach itself."""
     node_name: DnsName | None = None
     """Name of its Node; left out: the name of this object."""
     role: Role
@@ -50,6 +54,8 @@ class MachineObservation(Model):
     """Of the active configuration."""
     kube_proxy: Literal["enabled", "disabled"] | None = None
     """What the active configuration says."""
+    renders_kube_proxy: bool | None = None
+    """Whether this control plane renders the manifest of kube-proxy; left out on workers, and while Talos does not say."""
     pending: Annotated[tuple[Pending, ...], Field(max_length=200)] = ()
     """Differences to the supplied base."""
 

@@ -357,6 +357,11 @@ class Operation:
     def is_over(self) -> bool:
         return self.state.phase.is_over
 
+    @property
+    def has_begun(self) -> bool:
+        """Whether it has come to the machines, by the record of the executor or by that of the worker."""
+        return bool(self.state.rows or self.claims)
+
 
 @dataclass(frozen=True, slots=True)
 class Denied:
@@ -438,7 +443,7 @@ class Machine:
     role: Role
     held: bool = False
     has_base: bool = False
-    proxy: str = ""
+    renders_proxy: bool = False
     pending: tuple[Pending, ...] | None = None
 
     @property

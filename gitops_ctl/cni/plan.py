@@ -4,7 +4,6 @@ Pure.  A decision has at most one write that something else depends on: the clus
 operation.  The caller writes it, reads again and asks again, until nothing is left to write.
 """
 
-from collections.abc import Callable
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Final
@@ -21,39 +20,40 @@ from gitops_ctl.cni.model import (
     Introduction,
     Machine,
     Mode,
-    Observed,
     Operation,
     Phase,
     Problem,
     Record,
     Request,
+    Row,
     Said,
     State,
     Steering,
 )
 from gitops_ctl.cni.plan_start import asked_for, unrecorded
 from gitops_ctl.cni.steps import (
+    REQUEST_CLOCK,
     SOMEWHERE,
     WORKER_CLOCK,
+    Judge,
     Outcome,
     Verdict,
     View,
     asked,
     fresh_look,
     overdue,
+    set_back,
     with_look,
     worker_limit,
     wound,
 )
 from gitops_ctl.cni.steps_cni import await_cni, preflight, verify_cni
 from gitops_ctl.cni.steps_machines import resumed, switch_machines
-from gitops_ctl.cni.steps_objects import probe, remove, restore
+from gitops_ctl.cni.steps_objects import beside_kube_proxy, probe, remove, restore, verify_both
 from gitops_ctl.core.conditions import cut
 
 _LONGEST: Final = 1700
 """Characters of what happened, so that what to do still fits into the condition."""
-
-Judge = Callable[[View, Observed], Outcome]
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,8 +80,8 @@ STEPS: Final[dict[Mode, tuple[Step, ...]]] = {
         Step("enabled/2-set-mode", Phase.SWITCHING, None),
         Step("enabled/3-switch-machines", Phase.SWITCHING, switch_machines),
         Step("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore),
-        Step("enabled/5-await-cni", Phase.AWAITING, await_cni),
-        Step("enabled/6-verify-cni", Phase.VERIFYING, verify_cni),
+        Step("enabled/5-await-cni", Phase.AWAITING, beside_kube_proxy(await_cni)),
+        Step("enabled/6-verify-cni", Phase.VERIFYING, beside_kube_proxy(verify_both)),
     ),
 }
 
@@ -207,13 +207,19 @@ def _running(world: World, operation: Operation) -> Decision:
     if state.phase is Phase.PAUSED:
         again = replace(state, steering=mirror, rows=resumed(state.rows))
         return _only(world, operation, _entered(world, replace(operation, state=again), _step(operation)))
-    state = replace(state, steering=mirror, noted=_note(world, operation))
+    state = replace(state, steering=mirror, noted=_note(world, operation), clocks=set_back(state, now=world.now))
     return _stepped(world, replace(operation, state=state))
 
 
 def _found_again(world: World, operation: Operation) -> State:
-    """The state when the name of the step is lost: from the first one on, since each begins by looking at what is live."""
+    """The state when the name of the step is lost: from the first one on, since each begins by looking at what is live.
+
+    A mode that is set may have been set by this operation: its machines are listed, so that it counts as begun from now on.
+    """
     first = STEPS[operation.target][0]
+    if world.cluster.record.mode is operation.target and not operation.state.rows:
+        rows = tuple(Row(machine.name, machine.role) for machine in world.machines)
+        operation = replace(operation, state=replace(operation.state, rows=rows))
     if operation.state.phase is Phase.PAUSED:
         return replace(operation.state, step=first.name)
     return _entered(world, operation, first)
@@ -248,12 +254,16 @@ def _turned(world: World, operation: Operation) -> State | None:
 
 def _may_cancel(world: World, operation: Operation) -> bool:
     """Whether this operation has not set the mode of the cluster yet."""
-    if operation.state.rows:
+    if operation.has_begun:
         return False
+    since = _steps_since_mode(operation)
+    return since < 0 or (since == 0 and world.cluster.record.mode is not operation.target)
+
+
+def _steps_since_mode(operation: Operation) -> int:
+    """How far the present step lies behind the one that sets the mode; negative before it."""
     steps = STEPS[operation.target]
-    setting = next(number for number, step in enumerate(steps) if step.judge is None)
-    here = steps.index(_step(operation))
-    return here < setting or (here == setting and world.cluster.record.mode is not operation.target)
+    return steps.index(_step(operation)) - next(number for number, step in enumerate(steps) if step.judge is None)
 
 
 def _note(world: World, operation: Operation) -> str:
@@ -266,9 +276,10 @@ def _note(world: World, operation: Operation) -> str:
 def _stepped(world: World, operation: Operation) -> Decision:
     """One step forward, or the wait for it."""
     step, view = _step(operation), _view(world, operation)
+    if _steps_since_mode(operation) >= 0 and world.cluster.record.mode is not operation.target:
+        # In later steps too: after a lost status of the cluster the worker would refuse every request.
+        return Decision(record=replace(world.cluster.record, mode=operation.target))
     if step.judge is None:
-        if world.cluster.record.mode is not operation.target:
-            return Decision(record=replace(world.cluster.record, mode=operation.target))
         return _only(world, operation, _advanced(world, operation, noted=""))
     seen, now = fresh_look(view), world.now
     if seen is None:
@@ -386,7 +397,8 @@ def _without_unclaimed(world: World, operation: Operation) -> State:
     kept = tuple(one for one in state.requests if not one.action.is_effect or one.id in operation.claims)
     if len(kept) == len(state.requests):
         return state
-    return _asking(world, operation, replace(state, requests=kept))
+    clocks = tuple(clock for clock in state.clocks if clock.name != REQUEST_CLOCK)
+    return _asking(world, operation, replace(state, requests=kept, clocks=clocks))
 
 
 def _is_open(operation: Operation, request: Request) -> bool:
@@ -430,7 +442,7 @@ def _view(world: World, operation: Operation) -> View:
 
 
 def _only(world: World, operation: Operation, state: State) -> Decision:
-    """A decision about one operation, with the moment at which the first of its clocks runs out."""
+    """A decision about one operation, with the moment at which the next of its clocks runs out."""
     stored = next(one for one in world.operations if one.uid == operation.uid)
-    deadlines = [clock.deadline for clock in state.clocks]
+    deadlines = [clock.deadline for clock in state.clocks if clock.deadline > world.now]
     return Decision(states=((stored, state),), wake=min(deadlines, default=None))

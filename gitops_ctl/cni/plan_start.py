@@ -4,7 +4,7 @@ Pure.  The field and the consent count only as the accepted revision has them; w
 value that was written there by hand authorises nothing.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from gitops_ctl.cni.model import Authority, Cluster, Consumed, Introduction, Operation, Phase, Problem
 
@@ -19,7 +19,7 @@ def is_pending(cluster: Cluster) -> bool:
 
 def asked_for(cluster: Cluster, operations: Sequence[Operation], authority: Authority) -> Introduction | Problem | None:
     """The consent that a new operation would spend; a problem when a value does not come from Git; None when nothing is asked."""
-    if cluster.deleted or not authority.revision or not _is_wanted(cluster, operations):
+    if cluster.deleted or not authority.revision or not _is_wanted(cluster, operations, authority):
         return None
     if authority.mode is not cluster.mode or authority.consent != cluster.consent:
         return Problem(
@@ -72,15 +72,34 @@ def unrecorded(cluster: Cluster, operation: Operation, authority: Authority) -> 
     return Consumed(operation.consent, operation.target, operation.uid)
 
 
-def _is_wanted(cluster: Cluster, operations: Sequence[Operation]) -> bool:
-    if is_pending(cluster):
-        return True
-    return cluster.consent == cluster.mode.value and _is_broken_off(cluster, operations)
+def newest_of(operations: Iterable[Operation]) -> Operation | None:
+    """The one that was made last."""
+    return max(operations, key=lambda one: (one.created, one.key.name), default=None)
+
+
+def is_reached(cluster: Cluster, operations: Sequence[Operation]) -> bool:
+    """Whether a switch to the mode that is set has succeeded, and no later one came to the machines."""
+    last = newest_of(one for one in operations if one.has_begun or one.state.phase is Phase.SUCCEEDED)
+    return last is not None and last.state.phase is Phase.SUCCEEDED and last.target is cluster.record.mode
+
+
+def _is_wanted(cluster: Cluster, operations: Sequence[Operation], authority: Authority) -> bool:
+    if cluster.consent != cluster.mode.value:
+        return False
+    return is_pending(cluster) or _is_broken_off(cluster, operations) or _is_asked_anew(cluster, operations, authority)
+
+
+def _is_asked_anew(cluster: Cluster, operations: Sequence[Operation], authority: Authority) -> bool:
+    """A fresh consent finishes a switch that is half done, also when its operation was deleted or a later one was cancelled."""
+    if cluster.record.consumed is None or authority.introduced is None or authority.consent != cluster.consent:
+        return False
+    is_left = all(one.is_over for one in operations) and not is_reached(cluster, operations)
+    return is_left and not is_spent(cluster, operations, authority.introduced.commit)
 
 
 def _is_broken_off(cluster: Cluster, operations: Sequence[Operation]) -> bool:
     """After a broken lock the same target may be asked for again, although its mode is set already (section 6.6)."""
-    newest = max(operations, key=lambda one: (one.created, one.key.name), default=None)
+    newest = newest_of(operations)
     if newest is None or newest.state.phase is not Phase.CANCELLED:
         return False
     return newest.target is cluster.mode and newest.state.said.reason == _BROKEN

@@ -104,7 +104,7 @@ def machine_of(tree: JsonObject) -> Machine:
         role=role,
         held=text_at(tree, "metadata", "annotations", ANNOTATION_HOLD) == "true",
         has_base=bool(object_at(tree, "spec", "configSecretRef")),
-        proxy=text_at(observed, "kubeProxy"),
+        renders_proxy=bool_at(observed, "rendersKubeProxy", default=text_at(observed, "kubeProxy") == "enabled"),
         pending=_pending(observed) if observed else None,
     )
 

@@ -5,7 +5,7 @@ last receipt and after the last resume; the request `observe` that stands says f
 """
 
 import enum
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final
@@ -111,6 +111,9 @@ class View:
         return request.id in self.operation.claims and request.id not in self.operation.receipts
 
 
+Judge = Callable[[View, Observed], Outcome]
+
+
 def passed(noted: str = "") -> Outcome:
     """The step is through."""
     return Outcome(Verdict.PASS, noted=noted)
@@ -175,6 +178,14 @@ def wound(state: State, limits: Iterable[Limit], *, now: datetime) -> tuple[Cloc
     for name, limit in by_name.items():
         kept.append(running.get(name) or clock_of(name, limit.seconds, now=now))
     return tuple(kept)
+
+
+def set_back(state: State, *, now: datetime) -> tuple[Clock, ...]:
+    """The clocks, none of which begins in the future: after a step back of the wall clock a wait takes its own length at most."""
+    return tuple(
+        clock_of(one.name, (one.deadline - one.started).total_seconds(), now=now) if one.started > now else one
+        for one in state.clocks
+    )
 
 
 def overdue(state: State, limits: Iterable[Limit], *, now: datetime) -> Limit | None:

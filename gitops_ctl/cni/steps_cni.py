@@ -26,14 +26,14 @@ REACHABLE_S = 120.0
 
 
 def preflight(view: View, seen: Observed) -> Outcome:
-    """Every refusal at once, unless all of them may pass by themselves; nothing to do ends the operation."""
+    """Every refusal at once, unless all of them may pass by themselves; nothing to do ends an operation that has not begun."""
     found = refusals(view.cluster, view.machines, seen, target=view.target)
     if found:
         reason, message = found[0].reason, messages.problems(found)
         if all(problem.reason in PASSING for problem in found):
             return waits(message, Limit("reachable", REACHABLE_S, reason, message), reason=reason)
         return pauses(reason, message)
-    if is_done_already(view.cluster, view.machines, seen, target=view.target):
+    if not view.operation.has_begun and is_done_already(view.cluster, view.machines, seen, target=view.target):
         return Outcome(Verdict.FINISH, Said("NothingToDo", messages.NOTHING_TO_DO), set_mode=True)
     return passed()
 

@@ -20,6 +20,7 @@ GATES = {"api": 2, "services": 5, "node": 5}
 
 CONTROL_PLANE_GATES = {"proxy": 2, "manifest": 2, "static-pods": 5}
 _REASON = re.compile(r"[A-Z][A-Za-z0-9]{1,62}")
+_WAITING = frozenset({Progress.PENDING, Progress.PREPARING})
 _IN_FLIGHT = frozenset({Progress.APPLYING, Progress.PREPARING, Progress.VERIFYING})
 
 
@@ -98,7 +99,9 @@ def _rows(view: View) -> Iterator[Row]:
         row = known.get(machine.name) or Row(machine.name, machine.role)
         if row.state is Progress.APPLYING and row.name not in standing:
             row = replace(row, state=Progress.PENDING, message="")  # it was taken back before anybody claimed it
-        if machine.held and row.state is Progress.PENDING:
+        elif row.state is Progress.PENDING and row.name in standing:
+            row = replace(row, state=Progress.APPLYING)  # its claim outlived a pause
+        if machine.held and row.state in _WAITING and row.name not in standing:
             row = replace(row, state=Progress.ON_HOLD, message="on hold")
         elif not machine.held and row.state is Progress.ON_HOLD:
             row = replace(row, state=Progress.PENDING, message="")
@@ -106,8 +109,13 @@ def _rows(view: View) -> Iterator[Row]:
 
 
 def _settle(view: View, work: _Pass, request: Request) -> None:
-    """A request that stands: wait for its receipt, or take it in."""
+    """A request that stands: wait for its receipt, take that in, or take the request back from a machine that was put on hold."""
     row, receipt = work.rows[request.machine], view.operation.receipts.get(request.id)
+    is_held = any(machine.held and machine.name == row.name for machine in view.machines)
+    if receipt is None and is_held and not view.is_claimed(request):
+        work.rows[row.name] = replace(row, state=Progress.ON_HOLD, message="on hold")
+        work.look = True
+        return
     if receipt is None:
         work.asks.append(request)
         work.message = f"the cluster worker switches {request.machine}"
@@ -183,8 +191,7 @@ def _is_undone(view: View, seen: MachineSeen | None) -> bool:
 def _begin(view: View, work: _Pass, machine: Machine, seen: Observed) -> None:
     """Ask for the next machine, when its turn has come."""
     row = work.rows[machine.name]
-    waiting = row.state is Progress.PENDING or (row.state is Progress.PREPARING and not _stands(work, row))
-    if work.stop is not None or not waiting or not _has_turn(view, work, machine):
+    if work.stop is not None or not _is_waiting(work, row) or not _has_turn(view, work, machine):
         return
     if view.target is Mode.REPLACED and (agents := agents_wait(view, seen)) is not None:
         work.message = agents.said.message
@@ -221,16 +228,19 @@ def _ask(view: View, work: _Pass, row: Row, found: MachineSeen) -> None:
 def _has_turn(view: View, work: _Pass, machine: Machine) -> bool:
     """Control planes alone and in order; workers after all of them, as many at a time as the cluster allows."""
     busy = [row for row in work.rows.values() if row.state in _IN_FLIGHT and row.name != machine.name]
+    if work.rows[machine.name].state is Progress.PREPARING:
+        busy = [row for row in busy if not _is_waiting(work, row)]  # second attempts do not wait for each other
     if machine.is_control_plane:
-        return not busy
+        return all(row.role == "worker" and _is_waiting(work, row) for row in busy)
     finished = (Progress.DONE, Progress.ON_HOLD)
     planes = [row for row in work.rows.values() if row.role == "controlplane"]
     is_one_wave = all(row.name in work.begun for row in busy)
     return all(row.state in finished for row in planes) and is_one_wave and len(busy) < view.cluster.parallel
 
 
-def _stands(work: _Pass, row: Row) -> bool:
-    return any(request.machine == row.name for request in work.asks)
+def _is_waiting(work: _Pass, row: Row) -> bool:
+    """Whether a machine is still to be asked for, for the first or the second time."""
+    return row.state in _WAITING and all(request.machine != row.name for request in work.asks)
 
 
 def _fail(work: _Pass, row: Row, reason: str, message: str) -> None:

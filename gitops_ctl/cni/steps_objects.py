@@ -6,7 +6,19 @@ from gitops_ctl.cni import messages
 from gitops_ctl.cni.mode import is_proxy_gone, proxy_missing
 from gitops_ctl.cni.model import Action, Observed, Progress, Receipt, Request, Result
 from gitops_ctl.cni.preflight import on_hold
-from gitops_ctl.cni.steps import VERIFY_S, Limit, Outcome, Verdict, View, asked, passed, pauses, waits, worker_limit
+from gitops_ctl.cni.steps import (
+    VERIFY_S,
+    Judge,
+    Limit,
+    Outcome,
+    Verdict,
+    View,
+    asked,
+    passed,
+    pauses,
+    waits,
+    worker_limit,
+)
 from gitops_ctl.cni.steps_cni import agents_wait, unread
 from gitops_ctl.cni.steps_machines import absent_machines
 
@@ -40,18 +52,28 @@ def restore(view: View, seen: Observed) -> Outcome:
     missing = proxy_missing(seen.proxy)
     if not missing:
         return passed()
-    limit = Limit(_VERIFY, VERIFY_S, "KubeProxyNotReady", messages.both_sides(seen, missing))
+    limit = _ready_limit(seen, missing)
     request = view.state.request(Action.RESTORE)
     if request is not None and (outcome := _standing(view, request)) is not None:
         # The worker waits for the manifests as long as the clock of this step runs.
         return replace(outcome, limits=(limit,), said=replace(outcome.said, message="; ".join(missing)))
-    absent = seen.proxy is not None and (not seen.proxy.present or bool(seen.proxy.missing))
-    if not absent:
+    if not _is_absent(seen):
         return waits("; ".join(missing), limit)
     receipt = view.operation.receipts.get(request.id) if request is not None else None
     if receipt is not None and (stop := _stops(view, receipt, reason="KubeProxyNotRestored")) is not None:
         return stop
     return replace(_asks(view, Action.RESTORE, "; ".join(missing)), limits=(limit,))
+
+
+def beside_kube_proxy(judge: Judge) -> Judge:
+    """A step in which Cilium steps aside: that may take a day, and what vanishes of kube-proxy meanwhile is restored first."""
+    return lambda view, seen: Outcome(Verdict.BACK) if _is_absent(seen) else judge(view, seen)
+
+
+def verify_both(view: View, seen: Observed) -> Outcome:
+    """Until every agent has stepped aside, and kube-proxy still serves."""
+    missing = proxy_missing(seen.proxy)
+    return agents_wait(view, seen) or (waits("; ".join(missing), _ready_limit(seen, missing)) if missing else passed())
 
 
 def probe(view: View, seen: Observed) -> Outcome:
@@ -73,6 +95,15 @@ def probe(view: View, seen: Observed) -> Outcome:
     if service.result == "NotPossible":
         return passed(f"ProbeNotPossible: {service.message or service.reason}")
     return replace(waits(message, limit), asks=(request,))
+
+
+def _is_absent(seen: Observed) -> bool:
+    """Whether an object of kube-proxy is known not to be there."""
+    return seen.proxy is not None and (not seen.proxy.present or bool(seen.proxy.missing))
+
+
+def _ready_limit(seen: Observed, missing: tuple[str, ...]) -> Limit:
+    return Limit(_VERIFY, VERIFY_S, "KubeProxyNotReady", messages.both_sides(seen, missing))
 
 
 def _standing(view: View, request: Request) -> Outcome | None:

@@ -1,6 +1,6 @@
 """One Talos machine over its API: read it, and apply a configuration to it (cni-switch.md, sections 7, 14 and 15).
 
-Every machine is contacted by its own address, without the `node` key that would forward a call.  One call at a time; nothing is tried
+A machine is contacted by its own address, unless an endpoint is named that forwards the calls.  One call at a time; nothing is tried
 again here.  Each call has a deadline.  `ApplyConfiguration`, also as a dry run, is sent only to the machine that was expected, over the
 connection on which it said who it is.  Configurations hold every secret of a cluster: they are returned, and never written anywhere.
 """
@@ -29,7 +29,7 @@ from gitops_ctl.talos.manifests import kube_proxy_objects, with_integers
 from gitops_ctl.talos.model import ApplyResult, Expected, Identity, KubePrism, MachineType, ServiceState, StaticPod
 from gitops_ctl.talos.resources import ResourceKind
 from gitops_ctl.talos.talosconfig import TalosConfig
-from gitops_ctl.talos.tunnel import Tunnel
+from gitops_ctl.talos.tunnel import DEFAULT_PORT, Tunnel, split_address
 
 M = TypeVar("M", bound=Message)
 
@@ -61,7 +61,8 @@ class TalosClient:
     Every method raises MachineUnreachable, TlsRefused, NotAuthorised or AnswerUnusable; what else it raises it says itself.
     """
 
-    def __init__(self, tunnel: Tunnel, *, address: str, expect: Expected | None) -> None:
+    def __init__(self, tunnel: Tunnel, *, address: str, expect: Expected | None, node: str = "") -> None:
+        self._metadata = (("node", node),) if node else ()
         self._tunnel = tunnel
         self._address = address
         self._expect = expect
@@ -72,15 +73,18 @@ class TalosClient:
 
     @classmethod
     def connect(
-        cls, address: str, *, talosconfig: TalosConfig, clock: Clock, expect: Expected | None = None
+        cls, address: str, *, talosconfig: TalosConfig, clock: Clock, expect: Expected | None = None, endpoint: str = ""
     ) -> "TalosClient":
-        """A client for the machine at `address`; nothing is sent before the first call.
+        """A client for the machine at `address`, through the control plane `endpoint` if one is named; nothing is sent before the first call.
 
         Raises:
-            ConfigRefused: `address` is none.
+            ConfigRefused: `address` or `endpoint` is none, or calls cannot be forwarded to that port.
         """
         try:
-            return cls(Tunnel(address, talosconfig=talosconfig, clock=clock), address=address, expect=expect)
+            tunnel = Tunnel(endpoint or address, talosconfig=talosconfig, clock=clock)
+            if not endpoint:
+                return cls(tunnel, address=address, expect=expect)
+            return cls(tunnel, address=f"{address} through {endpoint}", expect=expect, node=_node_of(address))
         except ValueError as error:
             raise ConfigRefused(str(error)) from None
 
@@ -214,7 +218,7 @@ class TalosClient:
         assert self._machine is not None
         received = bytearray()
         async with self._call("Kubeconfig"):
-            async for part in self._machine.Kubeconfig(empty_pb2.Empty(), timeout=READ_S):
+            async for part in self._machine.Kubeconfig(empty_pb2.Empty(), timeout=READ_S, metadata=self._metadata):
                 received += part.bytes
                 if len(received) > MOST_BYTES:
                     raise AnswerUnusable("Kubeconfig: the answer has no end", subject=self._address)
@@ -228,7 +232,7 @@ class TalosClient:
         async with self._turn:
             try:
                 reply: machine_pb2.ApplyConfigurationResponse
-                reply = await self._machine.ApplyConfiguration(request, timeout=APPLY_S)
+                reply = await self._machine.ApplyConfiguration(request, timeout=APPLY_S, metadata=self._metadata)
             except grpc.aio.AioRpcError as error:
                 failure, known = self._tunnel.failure, secret_values(request.data)
                 found = apply_error_of(error, subject=self._address, failure=failure, known=known)
@@ -259,7 +263,7 @@ class TalosClient:
 
     async def _unary(self, method: str, request: Message, *, reply: type[M]) -> M:
         async with self._call(method):
-            answer = await getattr(self._machine, method)(request, timeout=READ_S)
+            answer = await getattr(self._machine, method)(request, timeout=READ_S, metadata=self._metadata)
         assert isinstance(answer, reply)
         return answer
 
@@ -269,7 +273,7 @@ class TalosClient:
         async with self._call(f"Get {kind.name}/{name}"):
             try:
                 request = state_pb2.GetRequest(namespace=kind.namespace, type=kind.name, id=name)
-                answer: state_pb2.GetResponse = await self._state.Get(request, timeout=READ_S)
+                answer: state_pb2.GetResponse = await self._state.Get(request, timeout=READ_S, metadata=self._metadata)
             except grpc.aio.AioRpcError as error:
                 if error.code() is grpc.StatusCode.NOT_FOUND:
                     return None
@@ -282,7 +286,7 @@ class TalosClient:
         found: dict[str, M] = {}
         async with self._call(f"List {kind.name}"):
             request = state_pb2.ListRequest(namespace=kind.namespace, type=kind.name)
-            async for answer in self._state.List(request, timeout=READ_S):
+            async for answer in self._state.List(request, timeout=READ_S, metadata=self._metadata):
                 one: state_pb2.Resource = answer.resource
                 found[one.metadata.id] = decoded(
                     kind.message, one.spec.proto_spec, what=kind.name, subject=self._address
@@ -290,6 +294,16 @@ class TalosClient:
                 if len(found) > _MOST_ITEMS:
                     raise AnswerUnusable(f"List {kind.name}: the answer has no end", subject=self._address)
         return found
+
+
+def _node_of(address: str) -> str:
+    """How a machine is named to the one that forwards: by its host alone."""
+    host, port = split_address(address)
+    if port != DEFAULT_PORT:
+        raise ValueError(
+            f"{address}: calls are forwarded to port {DEFAULT_PORT} only; leave out the port or the endpoint"
+        )
+    return host
 
 
 def _is_ready(status: JsonObject) -> bool:

@@ -2,14 +2,25 @@
 
 import asyncio
 import base64
+from contextlib import AbstractAsyncContextManager
 
 import pytest
 import yaml
 
+from gitops_ctl.cni.worker.connecting import talos_machines
+from gitops_ctl.cni.worker.machine import MachineLink, MachineSpec
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.talos.client import TalosClient
-from gitops_ctl.talos.errors import AnswerUnusable, ApplyRefused, ApplyUnknown, MachineBusy, WrongMachine
+from gitops_ctl.talos.errors import (
+    AnswerUnusable,
+    ApplyRefused,
+    ApplyUnknown,
+    ConfigRefused,
+    MachineBusy,
+    NotAuthorised,
+    WrongMachine,
+)
 from gitops_ctl.talos.machineconfig import config_hash, edited
 from gitops_ctl.talos.model import Identity, KubePrism
 from gitops_ctl.talos.talosconfig import parse_talosconfig
@@ -254,3 +265,38 @@ class TestOneCallAtATime:
             with pytest.raises(MachineBusy):
                 await other.apply_configuration(base, dry_run=True)
             await first
+
+
+def through(
+    plane: MachineBench, address: str, *, name: str = "north-worker-1"
+) -> AbstractAsyncContextManager[MachineLink]:
+    """The worker's connection to a machine whose document names an endpoint."""
+    spec = {"address": address, "endpoint": plane.machine.address, "role": "worker"}
+    machine = MachineSpec.of({"metadata": {"name": name}, "spec": spec})
+    return talos_machines(SystemClock())(machine, plane.pki.talosconfig())
+
+
+async def test_a_machine_behind_an_endpoint_is_read_and_changed_and_the_endpoint_is_not(
+    control_plane_machine: MachineBench, worker_machine: MachineBench
+) -> None:
+    plane, worker = control_plane_machine, worker_machine
+    plane.machine.forward("192.0.2.7", to=worker.machine, talosconfig=worker.pki.talosconfig())
+    wanted = edited(worker.config, mode="replaced", contract="v1.13", role="worker")
+    async with through(plane, "192.0.2.7", name="north-worker-2") as machine:
+        with pytest.raises(WrongMachine):
+            await machine.apply_configuration(wanted, dry_run=False)
+    async with through(plane, "192.0.2.7:50000") as machine:
+        await machine.apply_configuration(wanted, dry_run=False)
+        assert await machine.machine_config("persistent") == wanted
+        assert "etcd" not in await machine.services()
+        with pytest.raises(AnswerUnusable, match="only available on control plane nodes"):
+            await machine.kubeconfig()
+    assert (len(worker.machine.applies), plane.machine.state()["calls"]) == (1, {})
+
+
+async def test_what_cannot_be_forwarded_is_told(control_plane_machine: MachineBench) -> None:
+    with pytest.raises(ConfigRefused, match="to port 50000 only"):
+        through(control_plane_machine, "192.0.2.7:50001")
+    async with through(control_plane_machine, "192.0.2.7") as machine:
+        with pytest.raises(NotAuthorised, match="no request forwarding"):
+            await machine.require_identity()

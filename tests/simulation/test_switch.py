@@ -14,7 +14,7 @@ from gitops_ctl.talos import machineconfig, pending
 from gitops_ctl.talos.configdocuments import split_documents
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_search import Search
-from tests.support.switch_stories import STORIES, Story, explorer_of
+from tests.support.switch_stories import STORIES, Story, doubled, end_of, explorer_of, to_enabled, to_replaced
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
 
@@ -83,6 +83,14 @@ def test_a_second_fault_during_the_recovery_changes_nothing_in_the_end(
     wrong = found.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=60, seed=SEED)
     record_property("simulated runs", {"one or two faults": found.runs - before})
     assert not wrong, f"seed {SEED}, {len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
+
+
+@pytest.mark.parametrize("target", ["replaced", "enabled"])
+def test_two_executors_and_two_workers_at_once_make_one_switch(target: str) -> None:
+    play = to_replaced if target == "replaced" else to_enabled
+    end = end_of(Story("two of each", target, doubled(play), real_worker=True))
+    assert [one["phase"] for one in end["operations"].values()] == ["Succeeded"]
+    assert (end["kube-proxy"], len(end["proposals"])) == (target == "enabled", 2)
 
 
 def test_the_rules_see_a_removal_while_an_agent_runs_the_old_mode() -> None:

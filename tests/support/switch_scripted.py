@@ -8,6 +8,7 @@ import shutil
 import tempfile
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from contextvars import ContextVar
 from datetime import datetime
 from functools import cache
 from pathlib import Path
@@ -15,7 +16,7 @@ from typing import Any
 
 from gitops_ctl.cni.worker import unit
 from gitops_ctl.cni.worker.credentials import Credentials
-from gitops_ctl.cni.worker.machine import MachineLink, problem_of
+from gitops_ctl.cni.worker.machine import MachineLink, MachineSpec, problem_of
 from gitops_ctl.cni.worker.probe import ProbeOptions
 from gitops_ctl.cni.worker.room import WorkerRoom
 from gitops_ctl.cni.worker.target import TargetLook
@@ -25,7 +26,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.exchange import Call
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.talos.machineconfig import kube_proxy_part
-from gitops_ctl.talos.model import ApplyResult, Expected
+from gitops_ctl.talos.model import ApplyResult
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.store import Change
@@ -37,6 +38,8 @@ from tests.support.talos_configs import machine_config
 from tests.support.target_cluster_fakes import APPS, IMAGE, FakeMachine, FakeTarget, WorkerWorld, rolled_out
 
 DAEMONSETS = ("apps", "daemonsets")
+_TARGET: ContextVar[KubeClient] = ContextVar("target")
+"""The client of the worker in whose task a unit is made."""
 
 
 class ScriptedTarget(FakeTarget):
@@ -110,8 +113,8 @@ class Scripted:
             self._roll_out_proxy()
 
     @asynccontextmanager
-    async def connect(self, address: str, talosconfig: bytes, expected: Expected) -> AsyncIterator[MachineLink]:
-        async with self._fakes.connect(address, talosconfig, expected) as machine:
+    async def connect(self, spec: MachineSpec, talosconfig: bytes) -> AsyncIterator[MachineLink]:
+        async with self._fakes.connect(spec, talosconfig) as machine:
             yield machine
 
     def _roll_out_proxy(self) -> None:
@@ -151,7 +154,7 @@ class TickingClock:
 class RealWorker(Process[World]):
     """The worker of the product."""
 
-    def __init__(self, world: World) -> None:
+    def __init__(self, world: World, *, name: str = "worker") -> None:
         super().__init__(world, name="worker", clock=TickingClock(world.clock))
         self._scripted: Scripted = world.live
         folder = _credentials()
@@ -163,19 +166,20 @@ class RealWorker(Process[World]):
             machine.apply_configuration = self._applied(machine)  # type: ignore[method-assign]
         ports = Ports(
             own=self.client,
-            worker=f"worker-{world.deaths}",
+            worker=f"{name}-{world.deaths}",
             credentials=Credentials(folder),
             connect=self._scripted.connect,
             probe=ProbeOptions("off"),
             pace=Pace(),
         )
-        unit.Target = lambda **_: ScriptedTarget(self._target, self.client.clock)  # type: ignore[assignment,misc]
+        unit.Target = lambda clock, **_: ScriptedTarget(_TARGET.get(), clock)  # type: ignore[assignment,misc]
         self._room = WorkerRoom(ports, namespace=NAMESPACE)
 
     def start(self) -> None:
         self.run(self._work)
 
     async def _work(self) -> None:
+        _TARGET.set(self._target)
         async with self._target:
             await self._room.run()
 

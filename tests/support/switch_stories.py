@@ -12,7 +12,7 @@ from tests.support.simulation_faults import FaultPlan
 from tests.support.simulation_loop import run_virtually
 from tests.support.simulation_search import Search
 from tests.support.switch_scripted import RealWorker, Scripted, supplied_base
-from tests.support.switch_simulation import API, NAMESPACE, PLANES, REST_S, World, first_store, new_world
+from tests.support.switch_simulation import API, NAMESPACE, PLANES, REST_S, Executor, World, first_store, new_world
 
 Play = Callable[[World], Awaitable[None]]
 
@@ -171,6 +171,29 @@ STORIES = (
     Story("to enabled, real worker", "enabled", to_enabled, real_worker=True),
     Story("from a supplied base, real worker", "replaced", from_a_base, real_worker=True),
 )
+
+
+def end_of(story: Story) -> dict[str, Any]:
+    """How a story ends without a fault."""
+    return run_virtually(_play(story, FaultPlan(), first_store(story.target)))
+
+
+def doubled(play: Play) -> Play:
+    """The same with a second executor and a second real worker at work all the time, as when an old pod does not end."""
+
+    async def both(world: World) -> None:
+        others = (Executor(world), RealWorker(world, name="other"))
+        for machine in world.live.machines.values():
+            machine.workers = 2
+        for process in others:
+            process.start()
+        try:
+            await play(world)
+        finally:
+            for process in others:
+                await process.end()
+
+    return both
 
 
 def explorer_of(story: Story) -> Search:

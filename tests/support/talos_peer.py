@@ -97,6 +97,10 @@ class TalosPeer:
         """False: connections are refused."""
         self._order("listen", on=on)
 
+    def forward(self, node: str, *, to: "TalosPeer", talosconfig: bytes) -> None:
+        """Calls that name `node` go on to another machine."""
+        self._order("forward", node=node, address=to.address, talosconfig=talosconfig.decode())
+
     def configure(self, config: bytes) -> None:
         """Somebody else applies a configuration."""
         self._order("configure", config=base64.b64encode(config).decode())

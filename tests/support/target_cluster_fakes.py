@@ -18,7 +18,7 @@ from gitops_ctl.cni.model import Mode
 from gitops_ctl.cni.worker.credentials import Credentials
 from gitops_ctl.cni.worker.desk import Desk
 from gitops_ctl.cni.worker.effects import Effects, Waits
-from gitops_ctl.cni.worker.machine import Look, MachineLink
+from gitops_ctl.cni.worker.machine import Look, MachineLink, MachineSpec
 from gitops_ctl.cni.worker.probe import ProbeOptions
 from gitops_ctl.cni.worker.target import TargetLook, look_at_target
 from gitops_ctl.cni.worker.unit import Pace, Ports
@@ -30,7 +30,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.talos.errors import ApplyRefused, ApplyUnknown, MachineUnreachable, WrongMachine
 from gitops_ctl.talos.machineconfig import config_hash, edited, kube_proxy_part
-from gitops_ctl.talos.model import ApplyResult, Expected, Identity, KubePrism, MachineType, ServiceState, StaticPod
+from gitops_ctl.talos.model import ApplyResult, Identity, KubePrism, MachineType, ServiceState, StaticPod
 from tests.doubles.apiserver import ApiServer, Request
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.apiserver.direct import Point, direct_client
@@ -76,6 +76,8 @@ class FakeMachine:
     dry_runs: int = 0
     calls: int = 0
     busy: int = 0
+    workers: int = 1
+    """Processes that talk to it, each with one call at a time."""
     at_apply: Callable[[], None] = lambda: None
     admin_kubeconfig: bytes = b""
 
@@ -87,7 +89,7 @@ class FakeMachine:
     async def _called(self) -> None:
         self.calls += 1
         self.busy += 1
-        assert self.busy == 1, f"{self.name}: two calls at once"
+        assert 0 < self.busy <= self.workers, f"{self.name}: two calls at once"
         try:
             await asyncio.sleep(0)
             if self.hangs:
@@ -399,11 +401,11 @@ class WorkerWorld:
         )
 
     @asynccontextmanager
-    async def connect(self, address: str, talosconfig: bytes, expected: Expected) -> AsyncIterator[MachineLink]:
+    async def connect(self, spec: MachineSpec, talosconfig: bytes) -> AsyncIterator[MachineLink]:
         """A connection to the fake behind an address."""
         assert talosconfig
-        fake = self.machines[address.partition(".")[0]]
-        assert expected.nodename == fake.name
+        fake = self.machines[spec.address.partition(".")[0]]
+        assert spec.node == fake.name
         yield fake
 
     def machine(self, name: str) -> MachineWatch | None:

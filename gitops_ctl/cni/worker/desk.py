@@ -35,6 +35,9 @@ WARNINGS: Final = 20
 CLAIM_S: Final = 15.0
 """An effect begins within this time after its claim, or never: later another worker may have settled the claim already."""
 
+CHECKED_S: Final = 60.0
+"""A claim is written within this time after its checks began, or it allows nothing: what they saw may have changed."""
+
 Owned = dict[str, JsonValue]
 Change = Callable[[JsonObject, Operation, Owned], bool]
 """Changes the worker's members, given the stored object; False when there is nothing to write."""
@@ -56,9 +59,10 @@ class Unfit(BlockedError):
 
 @dataclass(frozen=True, slots=True)
 class Claim:
-    """A claim that was written; `written_s` is when that was first tried, on the boot clock."""
+    """A claim that was written; `checked_s` is when its checks began and `written_s` when it was first tried, on the boot clock."""
 
     clock: Clock
+    checked_s: float
     written_s: float
 
     def require_fresh(self) -> None:
@@ -67,6 +71,8 @@ class Claim:
         Raises:
             Unfit: the claim is too old; nothing more may be done with it.
         """
+        if (before_s := self.written_s - self.checked_s) > CHECKED_S:
+            raise Unfit("ClaimStale", f"the worker's checks were {before_s:.0f} s old at its claim, so it did nothing")
         age_s = self.clock.boot_s() - self.written_s
         if age_s > CLAIM_S:
             raise Unfit("ClaimStale", f"the worker stood still for {age_s:.0f} s after its claim and did nothing more")
@@ -116,7 +122,7 @@ class Desk:
         """
         return _require_standing(_operation(await self._client.get(self._path)), request_id)
 
-    async def claim(self, request_id: str, *, removing: Sequence[ProxyObject] = ()) -> Claim:
+    async def claim(self, request_id: str, *, checked_s: float, removing: Sequence[ProxyObject] = ()) -> Claim:
         """Write the claim; when this returns the effect may happen, once, while the claim is fresh.
 
         `removing` is listed as removed with it, so that nothing is missing there when this process is killed on the way; the
@@ -141,7 +147,7 @@ class Desk:
             return True
 
         await self.change(add)
-        return Claim(clock, tried[0])
+        return Claim(clock, checked_s, tried[0])
 
     async def settle(self, request_id: str, outcome: Outcome) -> None:
         """Write the receipt, unless there is one.  A claimed request gets it also after it was taken away.

@@ -141,12 +141,13 @@ class Effects:
         if watch is None:
             return refused(Unfit("MachineUnknown", f"there is no TalosMachine {request.machine} in this cluster"))
         async with watch.turn:
+            checked_s = self._own.clock.boot_s()
             return await apply_mode(
                 request,
                 watch,
                 question=self._scene.question(request.mode),
                 looks=self._scene.looks(),
-                claim=lambda: self._desk.claim(request.id),
+                claim=lambda: self._desk.claim(request.id, checked_s=checked_s),
                 settle=lambda sent: self._read_back(request, watch, sent=sent),
             )
 
@@ -157,12 +158,13 @@ class Effects:
     async def _remove(self, request: Request, operation: Operation) -> Outcome:
         try:
             client = await self._scene.target.client()
+            checked_s = self._own.clock.boot_s()
             await self._require_new_side(client, operation)
             self._require_nobody_renders()
             objects = (await read_kube_proxy(client)).objects
         except GitopsError as error:
             return refused(error)
-        claim = await self._desk.claim(request.id, removing=objects)
+        claim = await self._desk.claim(request.id, checked_s=checked_s, removing=objects)
         changed = await remove(client, objects, require_allowed=claim.require_fresh)
         if changed.stopped_at:
             result = Result.UNKNOWN if changed.objects else Result.REFUSED
@@ -232,7 +234,7 @@ class Effects:
         missing = present.missing(rendered)
         if not missing:
             return Outcome(Result.DONE, "nothing is missing")
-        claim = await self._desk.claim(request.id)
+        claim = await self._desk.claim(request.id, checked_s=self._own.clock.boot_s())
         changed = await restore(client, missing, rendered=rendered, require_allowed=claim.require_fresh)
         if changed.stopped_at:
             result = Result.UNKNOWN if changed.objects else Result.REFUSED

@@ -50,8 +50,8 @@ class MachineLink(Protocol):
     async def kubeconfig(self) -> bytes: ...
 
 
-Connect = Callable[[str, bytes, Expected], AbstractAsyncContextManager[MachineLink]]
-"""Opens a connection: address, text of the talosconfig, and which machine must be there."""
+Connect = Callable[["MachineSpec", bytes], AbstractAsyncContextManager[MachineLink]]
+"""Opens a connection to a machine, with the text of the talosconfig."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,13 +62,15 @@ class MachineSpec:
     address: str
     node: str
     role: Role
+    endpoint: str = ""
 
     @staticmethod
     def of(tree: JsonObject) -> "MachineSpec":
         """The spec of a TalosMachine; its Node has its own name unless another one is given."""
         name = text_at(tree, "metadata", "name")
         role: Role = "controlplane" if text_at(tree, "spec", "role") == "controlplane" else "worker"
-        return MachineSpec(name, text_at(tree, "spec", "address"), text_at(tree, "spec", "nodeName") or name, role)
+        address, node, endpoint = (text_at(tree, "spec", member) for member in ("address", "nodeName", "endpoint"))
+        return MachineSpec(name, address, node or name, role, endpoint)
 
     @property
     def is_control_plane(self) -> bool:

@@ -91,6 +91,7 @@ def machine_observation(look: Look, *, at: str) -> MachineObservation | None:
         type=look.identity.machine_type,
         hash=configuration.hash_active,
         kube_proxy=_word(configuration.part),
+        renders_kube_proxy=look.proxy_enabled,
         pending=_shown(pending),
     )
 

@@ -64,8 +64,7 @@ class MachineWatch:
         Raises:
             GitopsError: there is no credential for it.
         """
-        spec = self.spec
-        return self._connect(spec.address, self._credentials.talosconfig(self._cluster()), spec.expected)
+        return self._connect(self.spec, self._credentials.talosconfig(self._cluster()))
 
     async def _round(self) -> None:
         self.latest = await self.look()

@@ -1,5 +1,7 @@
 """kube-proxy that comes back, or goes, after the end is reported (cni-switch.md, section 8.4)."""
 
+from copy import deepcopy
+
 from tests.support.switch_bench import Bench, make_bench
 
 
@@ -74,3 +76,22 @@ def test_a_switch_that_was_broken_off_has_no_drift() -> None:
     bench.run()
     look(bench)
     assert drift(bench) == {}
+
+
+def test_a_control_plane_is_named_for_what_talos_renders_whatever_its_configuration_says() -> None:
+    bench = finished()
+    bench.live.proxy = True
+    for name, word, renders in (("cp-1", "enabled", False), ("cp-3", "disabled", True)):
+        bench.machines[name]["status"] = {"observed": {"kubeProxy": word, "rendersKubeProxy": renders}}
+    look(bench)
+    assert "rendered by cp-3," in drift(bench)["message"]
+
+
+def test_a_way_back_that_was_cancelled_does_not_end_the_watch() -> None:
+    bench = finished()
+    back = bench.operations["back"] = {**deepcopy(bench.operation), "status": {"phase": "Cancelled"}}
+    back["metadata"] |= {"name": "back", "uid": "back", "creationTimestamp": "2026-03-02T08:00:00Z"}
+    back["spec"]["target"] = "enabled"
+    bench.live.proxy = True
+    look(bench)
+    assert "is back" in drift(bench)["message"]

@@ -100,3 +100,23 @@ async def test_the_apply_of_another_worker_is_waited_for_until_it_cannot_begin_a
     began_s = world.clock.boot_s()
     assert (await performed(world))["message"].startswith("NotApplied: ")
     assert world.clock.boot_s() - began_s >= 60 + 15
+
+
+@pytest.mark.parametrize("effect", ["apply", "remove"])
+async def test_a_worker_that_stood_still_between_its_checks_and_its_claim_does_nothing(
+    world: WorkerWorld, effect: str
+) -> None:
+    world.cilium()
+    world.kube_proxy()
+    world.operation(REMOVE if effect == "remove" else world.apply_request("cp-1"), baseline=BASELINE)
+    pauses = [0, 300]  # the operation is read before the checks, and again for the claim
+
+    def still(call: Any, side: str) -> None:
+        if (call.method, call.path, side) == ("GET", OPERATION_PATH, "before") and pauses:
+            stand_still(world, pauses.pop(0))
+
+    world.point = still
+    receipt = await performed(world)
+    assert (receipt["result"], world.machines["cp-1"].applies) == ("Refused", 0)
+    assert "300 s old" in receipt["message"]
+    assert all(world.there(path_of(tree)) for tree in OURS)

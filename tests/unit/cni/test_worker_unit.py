@@ -9,7 +9,8 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cni.worker.machine import problem_of
+from gitops_ctl.cni.worker.machine import MachineSpec, problem_of
+from gitops_ctl.cni.worker.room import WorkerRoom
 from gitops_ctl.cni.worker.target import TargetLook
 from gitops_ctl.cni.worker.unit import ClusterUnit
 from gitops_ctl.core.errors import Unavailable
@@ -328,3 +329,25 @@ async def test_machines_are_counted_by_the_newest_look_at_them_and_requests_by_t
     await run.advance(30)
     assert run.unit.machine_states() == {"reachable": 4, "unreachable": 1}
     assert (run.settled, run.unit.running) == ([("apply-mode", "Done")], 0)
+
+
+async def test_one_worker_serves_two_clusters_each_with_its_own_credential(tmp_path: Path) -> None:
+    async with running(tmp_path, start=False) as made:
+        world, used = made.world, set()
+        (tmp_path / "clusters/south").mkdir()
+        (tmp_path / "clusters/south/talosconfig").write_text("context: south\n")
+        world.send(world.own_api, "DELETE", f"{GROUP}/talosmachines/cp-3")
+        world._make("talosclusters", "TalosCluster", "south", {"talosconfigSecretRef": {"name": "south"}})
+        spec = {"clusterRef": {"name": "south"}, "address": "cp-3.example.net", "role": "controlplane"}
+        world._make("talosmachines", "TalosMachine", "cp-3", spec)
+
+        def connect(machine: MachineSpec, talosconfig: bytes) -> Any:
+            used.add((machine.name, talosconfig.split()[-1]))
+            return world.connect(machine, talosconfig)
+
+        task = asyncio.create_task(WorkerRoom(replace(world.ports(), connect=connect), namespace=NAMESPACE).run())
+        await made.advance(5)
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+        assert used == {(name, b"south" if name == "cp-3" else b"north") for name in world.machines}
+        assert all("observed" in tree["status"] for tree in made.machines(UNIT_KEY))

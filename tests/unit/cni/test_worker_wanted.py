@@ -1,9 +1,11 @@
 """The form of the configuration that an operation writes (cni-switch.md, section 7.3)."""
 
+from dataclasses import replace
+
 import pytest
 
 from gitops_ctl.cni.worker.machine import Configuration, Look, MachineSpec
-from gitops_ctl.cni.worker.wanted import Question, contract_for
+from gitops_ctl.cni.worker.wanted import Question, contract_for, machine_observation
 from gitops_ctl.talos.errors import ConfigRefused
 from gitops_ctl.talos.machineconfig import config_hash, kube_proxy_part
 from gitops_ctl.talos.model import Contract, Identity
@@ -46,3 +48,12 @@ def test_a_version_that_cannot_be_read_decides_nothing() -> None:
 def test_a_form_that_is_in_use_or_named_needs_no_version() -> None:
     assert contract_for(ANY, [look("cp-1", version="", form="legacy")]) == "v1.13"
     assert contract_for(Question("replaced", "v1.14", ""), []) == "v1.14"
+
+
+@pytest.mark.parametrize("renders", [True, False, None])
+def test_the_status_of_a_machine_says_what_talos_renders(renders: bool | None) -> None:
+    seen = machine_observation(
+        replace(look("cp-1", version="v1.14.0"), proxy_enabled=renders), at="2026-03-01T08:00:00Z"
+    )
+    assert seen is not None
+    assert seen.to_tree().get("rendersKubeProxy") is renders

@@ -16,6 +16,7 @@ from tools.peers.talos.admin import Admin
 from tools.peers.talos.controller import control
 from tools.peers.talos.cosi import StateService
 from tools.peers.talos.faults import Faults
+from tools.peers.talos.forwarding import Forwarding
 from tools.peers.talos.front import Front
 from tools.peers.talos.machine import Machine
 from tools.peers.talos.service import MachineService
@@ -27,8 +28,10 @@ _LARGEST = 32 * 2**20
 async def serve(arguments: argparse.Namespace) -> None:
     """Be the machine."""
     machine = Machine(StateFile.load(arguments.state))
+    forwarding = Forwarding()
     server = grpc.aio.server(
-        options=[("grpc.max_receive_message_length", _LARGEST), ("grpc.max_send_message_length", _LARGEST)]
+        interceptors=[forwarding],
+        options=[("grpc.max_receive_message_length", _LARGEST), ("grpc.max_send_message_length", _LARGEST)],
     )
     front = Front(
         ca=arguments.ca,
@@ -42,7 +45,9 @@ async def serve(arguments: argparse.Namespace) -> None:
     state_pb2_grpc.add_StateServicer_to_server(StateService(machine, front=front, faults=faults), server)
     await server.start()
     await front.start(*_address(arguments.listen))
-    runner = web.AppRunner(Admin(machine, front=front, faults=faults, service=service).application())
+    runner = web.AppRunner(
+        Admin(machine, front=front, faults=faults, service=service, forwarding=forwarding).application()
+    )
     await runner.setup()
     await web.TCPSite(runner, *_address(arguments.admin)).start()
     controller = asyncio.create_task(_controlled(machine, arguments.kubeconfig))

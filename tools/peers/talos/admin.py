@@ -7,6 +7,7 @@ from aiohttp import web
 
 from tools.peers.talos.config import Config
 from tools.peers.talos.faults import Fault, Faults
+from tools.peers.talos.forwarding import Forwarding
 from tools.peers.talos.front import Front
 from tools.peers.talos.machine import Machine
 from tools.peers.talos.service import MachineService
@@ -16,7 +17,10 @@ from tools.peers.talos.state import sha256
 class Admin:
     """`GET /state`, `POST /faults`, `DELETE /faults`, `POST /staging`, `POST /machine`."""
 
-    def __init__(self, machine: Machine, *, front: Front, faults: Faults, service: MachineService) -> None:
+    def __init__(
+        self, machine: Machine, *, front: Front, faults: Faults, service: MachineService, forwarding: Forwarding
+    ) -> None:
+        self._forwarding = forwarding
         self._machine = machine
         self._front = front
         self._faults = faults
@@ -65,7 +69,7 @@ class Admin:
         return web.json_response({})
 
     async def _order(self, request: web.Request) -> web.Response:
-        """`restart`, `reset`, `alpn` and `listen` (both with `on`), `configure` and `stage` (both with `config` in base64)."""
+        """`restart`, `reset`, `forward`, `alpn` and `listen` (both with `on`), `configure` and `stage` (both with `config` in base64)."""
         tree = await request.json()
         match tree["order"]:
             case "restart":
@@ -76,7 +80,10 @@ class Admin:
                 await self._front.set_alpn(tree["on"])
             case "listen":
                 await self._front.set_listening(tree["on"])
+            case "forward":
+                self._forwarding.routes[tree["node"]] = tree["address"], tree["talosconfig"].encode()
             case "reset":
+                self._forwarding.routes.clear()
                 self._faults.clear()
                 self._service.calls.clear()
                 self._machine.reset(base64.b64decode(tree["config"]))
