@@ -1478,6 +1478,21 @@ spec:
                 - Superseded
                 - Expired
                 type: string
+              source:
+                maxLength: 253
+                minLength: 1
+                pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                type: string
+                description: The GitSource through which the branch was pushed.
+              repository:
+                description: Host and path of its repository.
+                maxLength: 2048
+                type: string
+              repositoryID:
+                description: The forge's id of that repository; another one under the same name gets nothing until a person
+                  asks for it.
+                maxLength: 64
+                type: string
               branch:
                 maxLength: 128
                 type: string
@@ -2129,6 +2144,13 @@ spec:
                 minLength: 1
                 pattern: ^([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*(:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?|\[[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*\](:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$
                 type: string
+              endpoint:
+                maxLength: 261
+                minLength: 1
+                pattern: ^([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*(:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?|\[[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*\](:([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5]))?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$
+                type: string
+                description: A control plane that forwards every call to `address`, for a machine that the worker cannot reach
+                  itself.
               nodeName:
                 maxLength: 253
                 minLength: 1
@@ -2192,6 +2214,10 @@ spec:
                     - disabled
                     type: string
                     description: What the active configuration says.
+                  rendersKubeProxy:
+                    type: boolean
+                    description: Whether this control plane renders the manifest of kube-proxy; left out on workers, and while
+                      Talos does not say.
                   pending:
                     description: Differences to the supplied base.
                     items:

@@ -89,13 +89,14 @@ def _full_cluster() -> dict[str, Any]:
 
 
 def _full_machine() -> dict[str, Any]:
-    machine = a_machine(nodeName="cp-1", configSecretRef={"name": "cp-1"})
+    machine = a_machine(endpoint="192.0.2.10", nodeName="cp-1", configSecretRef={"name": "cp-1"})
     observed = {
         "at": MOMENT,
         "version": "v1.14.0",
         "type": "controlplane",
         "hash": DIGEST,
         "kubeProxy": "enabled",
+        "rendersKubeProxy": True,
         "pending": [{"path": "KubeProxyConfig", "class": "kube-proxy"}],
     }
     return with_status(
