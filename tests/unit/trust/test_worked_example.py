@@ -16,7 +16,7 @@ CONSENT = ".gitops-ctl/consents/2026-12-add-person.yaml"
 
 @pytest.fixture(scope="module")
 def admin_a(gpg_home: GpgHome) -> GpgKey:
-    return GpgKey.generate(gpg_home, name="policy-admin-a", signing_subkey=True)
+    return GpgKey.generate(gpg_home, name="policy-admin-a", signing_subkey=True, created="20260101T000000")
 
 
 @pytest.fixture
