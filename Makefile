@@ -1,7 +1,7 @@
 # The targets of a day.  `make` alone prints them; each makes .venv from the lock file first when that is needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-cni demo-topology test check sim faults bench soak peers docs
+.PHONY: help demo demo-cni demo-topology demo-rollout test check sim faults bench soak peers docs
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -15,6 +15,7 @@ help:
 	@echo 'make demo          the main job on this machine, from signed commits to Ready objects'
 	@echo 'make demo-cni      a cluster moves from kube-proxy to Cilium and back, with pull requests on a real Gitea'
 	@echo 'make demo-topology racks come into an inventory in Git, with a real Kueue and Node Feature Discovery'
+	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
 	@echo 'make test          all tests in everyday size; builds the real components once, beside the fast tests'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
 	@echo 'make sim           simulations with a sample of faults; make soak has one at every I/O point'
@@ -35,6 +36,9 @@ demo-cni: .venv/.synced
 
 demo-topology: .venv/.synced
 	@$(BIN)/gitops-ctl demo topology
+
+demo-rollout: .venv/.synced
+	@$(BIN)/gitops-ctl demo rollout
 
 test: .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(PYTEST) $(SPREAD) -m 'not soak'

@@ -31,7 +31,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "cni": ("gitops_ctl.cli.cni:cni", "Prepare a switch between kube-proxy and Cilium, and look at its values."),
     "completion": ("gitops_ctl.cli.completion:completion", "Print the completion script of a shell."),
     "consent": ("gitops_ctl.cli.consent:consent", "Prepare consent in a checkout, for you to sign."),
-    "demo": ("gitops_ctl.cli.demo:demo", "Show the main job on this machine, from signed commit to cluster."),
+    "demo": ("gitops_ctl.cli.demo.command:demo", "Show the main job on this machine, from signed commit to cluster."),
     "diff": ("gitops_ctl.cli.diff:diff", "Show what a checkout would change in the cluster."),
     "down": ("gitops_ctl.cli.up:down", "Stop the local system that `up` started."),
     "events": (

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.processes import processes_of, until
-from tests.support.switch_demo import Demo, Watch, forge_says, planted, scrape, start_demo
+from tests.support.switch_demo import Demo, Watch, assert_told, forge_says, kept_demo, planted, scrape, start_demo
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
@@ -55,23 +55,14 @@ class Told:
 
 @pytest.fixture(scope="module")
 def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Told]:
-    demo = start_demo(tmp_path_factory.mktemp("cni"), "--keep", "--separate")
-    try:
+    with kept_demo(tmp_path_factory.mktemp("cni"), "--separate", name="cni") as demo:
         with Watch(demo) as watch:
             demo.until_over(timeout_s=700)
         yield Told(demo, watch)
-    finally:
-        if demo.process.poll() is None:
-            demo.interrupt()
 
 
 def test_the_switch_is_told_both_ways_with_real_components(told: Told) -> None:
-    text, place = told.demo.told, -1
-    for line in STORY:
-        found = text.find(line, place + 1)
-        assert found > place, f"{line!r} is missing or out of order in:\n{text}"
-        place = found
-    assert "Traceback" not in text
+    assert_told(told.demo.told, STORY)
 
 
 def test_no_machine_reboots_and_each_control_plane_takes_one_configuration_a_way(told: Told) -> None:

@@ -12,6 +12,7 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from tests.support.processes import processes_of, until
+from tests.support.switch_demo import assert_told
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
@@ -44,12 +45,8 @@ def test_the_demo_of_the_readme_tells_its_story_and_leaves_nothing_behind(tmp_pa
     )
     told = done.stdout
     assert done.returncode == 0, f"{told[-4000:]}\n{done.stderr[-4000:]}"
-    place = -1
-    for line in STORY:
-        found = told.find(line, place + 1)
-        assert found > place, f"{line!r} is missing or out of order in:\n{told}"
-        place = found
-    assert "Traceback" not in told + done.stderr
+    assert_told(told, STORY)
+    assert "Traceback" not in done.stderr
     until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
     assert SystemClock().boot_s() - begun_s < 500
 

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support.processes import processes_of
-from tests.support.switch_demo import Demo, start_demo
+from tests.support.switch_demo import Demo, assert_told, kept_demo
 
 pytestmark = [
     pytest.mark.soak,
@@ -46,22 +46,13 @@ STORY = (
 
 @pytest.fixture(scope="module")
 def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
-    demo = start_demo(tmp_path_factory.mktemp("rollout"), "--keep", name="rollout")
-    try:
+    with kept_demo(tmp_path_factory.mktemp("rollout"), name="rollout") as demo:
         demo.until_over(timeout_s=1200)
         yield demo
-    finally:
-        if demo.process.poll() is None:
-            demo.interrupt()
 
 
 def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(told: Demo) -> None:
-    text, place = told.told, -1
-    for line in STORY:
-        found = text.find(line, place + 1)
-        assert found > place, f"{line!r} is missing or out of order in:\n{text}"
-        place = found
-    assert "Traceback" not in text
+    assert_told(told.told, STORY)
 
 
 def test_ctrl_c_ends_it_and_leaves_nothing(told: Demo) -> None:

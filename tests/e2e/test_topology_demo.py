@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support.processes import processes_of
-from tests.support.switch_demo import Demo, start_demo
+from tests.support.switch_demo import Demo, assert_told, kept_demo
 
 pytestmark = [
     pytest.mark.e2e,
@@ -46,22 +46,13 @@ STORY = (
 
 @pytest.fixture(scope="module")
 def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
-    demo = start_demo(tmp_path_factory.mktemp("topology"), "--keep", name="topology")
-    try:
+    with kept_demo(tmp_path_factory.mktemp("topology"), name="topology") as demo:
         demo.until_over(timeout_s=420)
         yield demo
-    finally:
-        if demo.process.poll() is None:
-            demo.interrupt()
 
 
 def test_racks_come_into_an_inventory_with_real_components(told: Demo) -> None:
-    text, place = told.told, -1
-    for line in STORY:
-        found = text.find(line, place + 1)
-        assert found > place, f"{line!r} is missing or out of order in:\n{text}"
-        place = found
-    assert "Traceback" not in text
+    assert_told(told.told, STORY)
 
 
 def test_ctrl_c_ends_it_and_leaves_nothing(told: Demo) -> None:

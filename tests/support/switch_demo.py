@@ -10,8 +10,8 @@ import sys
 import threading
 import urllib.request
 from base64 import b64encode
-from collections.abc import Iterator
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -87,6 +87,26 @@ def start_demo(folder: Path, *options: str, name: str = "cni") -> Demo:
             argv, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=stream, stderr=stream, text=True
         )
     return Demo(folder, process, output, name)
+
+
+@contextmanager
+def kept_demo(folder: Path, *options: str, name: str) -> Iterator[Demo]:
+    """A demo that goes on running after its story, until the context ends."""
+    demo = start_demo(folder, "--keep", *options, name=name)
+    try:
+        yield demo
+    finally:
+        if demo.process.poll() is None:
+            demo.interrupt()
+
+
+def assert_told(text: str, story: Iterable[str]) -> None:
+    """The lines of the story stand in the text, in their order."""
+    place = -1
+    for line in story:
+        place = text.find(line, place + 1)
+        assert place >= 0, f"{line!r} is missing or out of order in:\n{text}"
+    assert "Traceback" not in text
 
 
 @dataclass

@@ -3,21 +3,15 @@
 Out of scope: the story itself (tests/e2e/test_rollout_demo.py), the stand-ins (tests/peers/test_local_switches.py).
 """
 
-import asyncio
 from pathlib import Path
 
-import pytest
 import yaml
 
-from gitops_ctl.cli.demorollout import RolloutStory
-from gitops_ctl.cli.demorolloutrepository import at_loopback, example_switches, rollout_document
-from gitops_ctl.cli.demorolloutworld import FAILING, SECOND, rollout_world
+from gitops_ctl.cli.demo.rollout.repository import FIRST, SECOND, at_loopback, example_switches, rollout_document
+from gitops_ctl.cli.demo.rollout.world import FAILING
 from gitops_ctl.cli.rolloutplan import stored_form
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.local.deviceworkers import WorkerPod, Workplace, pod_kubeconfig, worker_pod
-from gitops_ctl.local.state import locked, state_home
 from gitops_ctl.local.switches import Ports, Served
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.rollout_cluster import rollout_server
@@ -43,7 +37,7 @@ def test_a_device_is_found_where_its_stand_in_listens():
 
 
 def test_the_rollout_names_the_image_that_the_stand_in_serves():
-    text = rollout_document("spring", "17.18.03", Served("https://127.0.0.1:7003/image.bin", "ab" * 32))
+    text = rollout_document(FIRST, Served("https://127.0.0.1:7003/image.bin", "ab" * 32))
     tree = stored_form(yaml.safe_load(text), now=SystemClock().wall())
     plan = tree["spec"]["plan"]
     assert (plan["image"]["sha256"], plan["targetVersion"]) == ("ab" * 32, "17.18.03")
@@ -95,21 +89,3 @@ async def test_the_running_pod_of_a_plane_is_found():
     async with direct_client(api, component="demo", clock=SystemClock()) as client:
         found = await worker_pod(client, namespace="campus", plane="node")
     assert found == WorkerPod("n-1", "u-1", "gitops-ctl-app-hosting", POD.digest)
-
-
-def test_a_second_demo_is_refused_while_one_runs(tmp_path, monkeypatch):
-    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-
-    async def try_it():
-        async with rollout_world(say=print):
-            raise AssertionError("it started")
-
-    busy = BlockedError("busy", code=ErrorCode.LOCAL_BUSY)
-    with locked(state_home() / "demo-rollout.lock", busy=busy), pytest.raises(BlockedError) as caught:
-        asyncio.run(try_it())
-    assert caught.value.code is ErrorCode.LOCAL_BUSY
-
-
-def test_every_step_of_the_story_says_what_it_shows():
-    titles = [title for title, _ in RolloutStory(None).steps()]
-    assert len(titles) == len(set(titles)) == 8

@@ -6,11 +6,12 @@ from typing import Any, cast
 
 import pytest
 
-from gitops_ctl.cli.demotelling import farewell, tell
+from gitops_ctl.cli.demo.telling import farewell, tell
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 
-WORLD = cast("Any", SimpleNamespace(binary="/somewhere/kubectl", kubeconfig="/somewhere/config"))
+CLUSTER = SimpleNamespace(state=SimpleNamespace(kubectl="/somewhere/kubectl"), kubeconfig="/somewhere/config")
+WORLD = cast("Any", SimpleNamespace(cluster=CLUSTER, kinds="gsync"))
 
 
 async def nothing() -> None:
@@ -35,7 +36,7 @@ async def test_a_step_that_does_not_come_ends_the_demo_and_is_named() -> None:
 
 async def test_all_of_it_stays_until_somebody_ends_it() -> None:
     told: list[str] = []
-    staying = asyncio.create_task(farewell(WORLD, command="gitops-ctl demo", kinds="gsync", keep=True, say=told.append))
+    staying = asyncio.create_task(farewell(WORLD, command="gitops-ctl demo", keep=True, say=told.append))
     while len(told) < 2:
         await asyncio.sleep(0)
     assert told[0].startswith("\nStill running")
@@ -45,5 +46,5 @@ async def test_all_of_it_stays_until_somebody_ends_it() -> None:
     staying.cancel()
     await asyncio.gather(staying, return_exceptions=True)
     assert len(told) == 2
-    await farewell(WORLD, command="gitops-ctl demo", kinds="gsync", keep=False, say=told.append)
+    await farewell(WORLD, command="gitops-ctl demo", keep=False, say=told.append)
     assert "`gitops-ctl demo --keep`" in told[2]

@@ -1,130 +1,65 @@
 """The world of `gitops-ctl demo topology`: four simulated Nodes, real Node Feature Discovery, real Kueue, a Git server and the manager.
 
 Nothing runs on the Nodes, so two parts are played here: what describes the CPU of a Node, and what runs Workloads and stops those that
-Kueue evicts.  Everything goes with the context.
+Kueue evicts.
 """
 
 import asyncio
-import os
-import shutil
 import sys
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
-from dataclasses import dataclass
+from contextlib import suppress
 from datetime import datetime
-from pathlib import Path
 from typing import Final
 
 import yaml
 
-from gitops_ctl.cli.demotopologyrepository import NAME, NAMESPACE, NODES, first_commits, install_tenant
-from gitops_ctl.cli.demoworld import DemoWorld, alone, logs_kept
+from gitops_ctl.cli.demo.repository import Repository, on_git_server
+from gitops_ctl.cli.demo.stage import DEMO_MANAGER, Cluster, Stage
+from gitops_ctl.cli.demo.topology.repository import (
+    NODES,
+    TEAM,
+    write_hall,
+)
+from gitops_ctl.cli.demo.world import World
 from gitops_ctl.cli.topologyworld import SOURCES, kueue_path
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
 from gitops_ctl.core.errors import Conflict, NotFound, TerminalError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
-from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.local.certificates import Authority
 from gitops_ctl.local.controlplane import Options
-from gitops_ctl.local.gitserver import GitServer, Login
 from gitops_ctl.local.kueue import KUEUE_CRDS, find_kueue, kueue_process
 from gitops_ctl.local.nfd import NFD_CRDS, NFD_NAMESPACE, find_nfd, nfd_process
-from gitops_ctl.local.product import put
 from gitops_ctl.local.progress import progress_for
 from gitops_ctl.local.published import Published, published_files
-from gitops_ctl.local.state import SystemFolder, SystemState, state_home
-from gitops_ctl.local.supervise import Family
-from gitops_ctl.local.system import Provider, Request, bring_up, take_down
-from gitops_ctl.local.workshop import Workshop
 from gitops_ctl.scheduling.nodefeature import NODE_FEATURE_API_VERSION, NODE_NAME
 from gitops_ctl.scheduling.topology import KUEUE_API_VERSION
 
 QUEUE: Final = "epyc"
 TRAINING: Final = "training"
-DEMO_MANAGER: Final = "gitops-ctl-demo"
-_LOGIN: Final = Login("controller", "only-for-the-demo")
 _POLL_S: Final = 0.1
-_DEADLINE_S: Final = 180.0
 _SERVED_S: Final = 60.0
 _CPU: Final = {"vendor_id": "AMD", "family": "23", "id": "49"}
 _ROOM: Final = {"cpu": "96", "memory": "512Gi", "pods": "110"}
 
 
-@dataclass(frozen=True, slots=True)
-class TopologyWorld:
-    """What the steps act on and look at.
+class TopologyWorld(World):
+    """`runner` plays what runs Workloads."""
 
-    Attributes:
-        runner: plays what runs Workloads.
-    """
+    kinds = "toposrc,topologies,resourceflavors,clusterqueues,workloads"
+    collections = (SOURCES, kueue_path("clusterqueues"), kueue_path("workloads"))
 
-    basic: DemoWorld
-    runner: "WorkloadRunner"
-
-    @property
-    def client(self) -> KubeClient:
-        return self.basic.client
-
-    @property
-    def workshop(self) -> Workshop:
-        return self.basic.workshop
-
-    @property
-    def say(self) -> Callable[[str], None]:
-        return self.basic.say
+    def __init__(self, stage: Stage, cluster: Cluster, repository: Repository) -> None:
+        super().__init__(stage, cluster, repository)
+        self.runner = WorkloadRunner(cluster.client)
+        stage.stack.push_async_callback(self.runner.stop)
 
     async def queue(self) -> JsonObject:
         return await self.client.find(kueue_path(f"clusterqueues/{QUEUE}")) or EMPTY
 
     async def workload(self, name: str) -> JsonObject:
         return await self.client.find(kueue_path(f"namespaces/{TRAINING}/workloads/{name}")) or EMPTY
-
-    async def until(self, claim: str, holds: Callable[[], Awaitable[bool]]) -> None:
-        """Wait until the claim holds.
-
-        Raises:
-            TerminalError: it did not come in time; the message says what sources and queues say instead.
-        """
-        try:
-            await self.basic.until(claim, holds)
-        except TerminalError as error:
-            said = "; ".join([text async for text in self._said()])
-            raise TerminalError(f"{error.message}; {said}", code=error.code, subject=error.subject) from None
-
-    def kubectl(self, *arguments: str) -> None:
-        self.basic.kubectl(*arguments)
-
-    def product(self, *arguments: str, code: int = 0) -> None:
-        """Run `gitops-ctl` in the checkout, as a person does whose KUBECONFIG names the cluster, and show what it says.
-
-        Raises:
-            TerminalError: it ended with another code.
-        """
-        self._run(arguments, ("--kubeconfig", str(self.basic.kubeconfig)), code)
-
-    def product_alone(self, *arguments: str, code: int = 0) -> None:
-        """The same, for a command that asks no cluster."""
-        self._run(arguments, (), code)
-
-    def _run(self, arguments: tuple[str, ...], more: tuple[str, ...], code: int) -> None:
-        self.say(f"   $ gitops-ctl {' '.join(arguments)}")
-        found, text = self.workshop.product(*arguments, *more)
-        for line in text.splitlines():
-            self.say(f"   {line}".rstrip())
-        if found != code:
-            raise TerminalError(f"it ended with {found}: {text.strip()}", code=ErrorCode.LOCAL_SYSTEM)
-
-    async def _said(self) -> AsyncIterator[str]:
-        for path in (SOURCES, kueue_path("clusterqueues"), kueue_path("workloads")):
-            for item in (await self.client.list_all(path)).items:
-                conditions = objects_at(item, "status", "conditions")
-                told = [f"{text_at(one, 'reason')} {text_at(one, 'message')}".strip() for one in conditions]
-                yield f"{text_at(item, 'metadata', 'name')}: {', '.join(told)}"
 
 
 class WorkloadRunner:
@@ -180,66 +115,32 @@ def stopped_workload(tree: JsonObject, *, now: datetime) -> JsonObject | None:
     }
 
 
-@asynccontextmanager
-async def topology_world(*, say: Callable[[str], None]) -> AsyncIterator[TopologyWorld]:
-    """Start everything in a folder of its own; nothing of it is left when the context ends, but the logs of a failure.
-
-    Raises:
-        GitopsError: a tool, disk or memory is short, something did not start, or another demo runs (LOCAL_BUSY).
-    """
-    home = state_home() / "demo-topology"
-    folder, clock = SystemFolder(home / "system"), SystemClock()
-    async with AsyncExitStack() as stack:
-        stack.enter_context(alone("demo-topology"))
-        stack.callback(shutil.rmtree, home, ignore_errors=True)
-        # What a killed demo left behind.
-        await take_down(folder, purge=True)
-        stack.push_async_callback(take_down, folder, purge=True)
-        options = Options(nodes=len(NODES), node_names=NODES, durable=False)
-        request = Request(folder.path, provider=Provider.PROCESSES, options=options, manager=True, owner=os.getpid())
-        with progress_for(sys.stderr) as progress:
-            programs = (await find_nfd(progress=progress), await find_kueue(progress=progress))
-            state = await bring_up(request, progress=progress, clock=clock)
-        with logs_kept(home):
-            yield await _world(stack, home, state=state, programs=programs, say=say)
+async def topology_world(stage: Stage) -> TopologyWorld:
+    """Start everything, with the hall signed and pushed."""
+    with progress_for(sys.stderr) as progress:
+        nfd, kueue = await find_nfd(progress=progress), await find_kueue(progress=progress)
+    cluster = await stage.cluster("system", Options(nodes=len(NODES), node_names=NODES, durable=False), manager=True)
+    await _install_peers(cluster)
+    logs = cluster.folder.logs
+    await stage.spawn(nfd_process(nfd, kubeconfig=cluster.kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
+    await stage.spawn(kueue_process(kueue, kubeconfig=cluster.kubeconfig, log=logs / "kueue.log"))
+    await _describe_nodes(cluster.client)
+    repository = on_git_server(stage, TEAM, name=TEAM.name)
+    write_hall(repository)
+    await repository.publish("Say where the Nodes of hall 7 stand, and who may use them", cluster)
+    stage.say(f"control plane: {cluster}, {len(NODES)} Nodes played by kwok")
+    stage.say(f"Node Feature Discovery {NFD_CRDS.version}: nfd-master; what it would see of a CPU is written by hand")
+    stage.say(f"Kueue {KUEUE_CRDS.version}: its scheduler and its topologies, without Jobs")
+    stage.say("manager: runs with its own account and its shipped rights")
+    stage.say(f"Git server: {repository.url}")
+    return TopologyWorld(stage, cluster, repository)
 
 
-async def _world(
-    stack: AsyncExitStack, home: Path, *, state: SystemState, programs: tuple[Path, Path], say: Callable[[str], None]
-) -> TopologyWorld:
-    clock, kubeconfig = SystemClock(), Path(state.kubeconfig)
-    config = await load_cluster(kubeconfig, allow_exec=False)
-    client = await stack.enter_async_context(KubeClient(config, component="demo", clock=clock))
-    await _install_peers(client)
-    await _start_peers(stack, home, kubeconfig=kubeconfig, programs=programs)
-    await _describe_nodes(client)
-    authority = Authority(home / "certs", "git-ca", clock=clock)
-    server = GitServer.start(home / "repositories", certificate=authority.server("git"), login=_LOGIN)
-    stack.callback(server.stop)
-    workshop = Workshop(home, authority.certificate_path, _LOGIN)
-    url = server.create(NAME)
-    pinned = first_commits(workshop, url)
-    await install_tenant(client, url, login=_LOGIN, pinned=pinned, ca=authority.certificate_path.read_text())
-    runner = WorkloadRunner(client)
-    stack.push_async_callback(runner.stop)
-    say(f"control plane: Kubernetes {state.version} at {state.url}, {len(NODES)} Nodes played by kwok")
-    say(f"Node Feature Discovery {NFD_CRDS.version}: nfd-master; what it would see of a CPU is written by hand")
-    say(f"Kueue {KUEUE_CRDS.version}: its scheduler and its topologies, without Jobs")
-    say("manager: runs with its own account and its shipped rights")
-    say(f"Git server: {url}")
-    basic = DemoWorld(
-        client, kubeconfig, Path(state.kubectl), workshop, home, say, NAMESPACE, NAME, _POLL_S, _DEADLINE_S
-    )
-    return TopologyWorld(basic, runner)
-
-
-async def _install_peers(client: KubeClient) -> None:
+async def _install_peers(cluster: Cluster) -> None:
     """The definitions of Kueue and NFD, and the namespace of NFD; the programs end at once when a kind is not served."""
-    mapper = Mapper(client)
     definitions = [tree for published in (KUEUE_CRDS, NFD_CRDS) for tree in await _trees(published)]
     namespace: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NFD_NAMESPACE}}
-    for wanted in (*definitions, namespace):
-        await put(client, mapper, wanted=wanted, manager=DEMO_MANAGER)
+    await cluster.apply((*definitions, namespace))
     kinds = {
         GroupVersionKind(
             text_at(tree, "spec", "group"), text_at(version, "name"), text_at(tree, "spec", "names", "kind")
@@ -247,7 +148,7 @@ async def _install_peers(client: KubeClient) -> None:
         for tree in definitions
         for version in objects_at(tree, "spec", "versions")
     }
-    await _until_discovered(client, kinds)
+    await _until_discovered(cluster.client, kinds)
 
 
 async def _until_discovered(client: KubeClient, kinds: set[GroupVersionKind]) -> None:
@@ -278,14 +179,6 @@ async def _trees(published: Published) -> list[JsonObject]:
         for tree in yaml.load_all(file.read_bytes(), Loader=yaml.CSafeLoader)
         if isinstance(tree, dict)
     ]
-
-
-async def _start_peers(stack: AsyncExitStack, home: Path, *, kubeconfig: Path, programs: tuple[Path, Path]) -> None:
-    family, logs = Family(), home / "logs"
-    stack.push_async_callback(family.stop)
-    logs.mkdir(parents=True, exist_ok=True)
-    await family.spawn(nfd_process(programs[0], kubeconfig=kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
-    await family.spawn(kueue_process(programs[1], kubeconfig=kubeconfig, log=logs / "kueue.log"))
 
 
 async def _describe_nodes(client: KubeClient) -> None:

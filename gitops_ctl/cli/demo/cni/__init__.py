@@ -1,0 +1,1 @@
+"""`gitops-ctl demo cni`: from kube-proxy to Cilium and back."""

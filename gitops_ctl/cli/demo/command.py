@@ -1,0 +1,60 @@
+"""`gitops-ctl demo` and its subcommands."""
+
+import asyncio
+from functools import partial
+
+import click
+
+from gitops_ctl.cli.demo.cni.story import SwitchStory
+from gitops_ctl.cli.demo.cni.world import cni_world
+from gitops_ctl.cli.demo.lab.story import LabStory
+from gitops_ctl.cli.demo.lab.world import lab_world
+from gitops_ctl.cli.demo.rollout.story import RolloutStory
+from gitops_ctl.cli.demo.rollout.world import rollout_world
+from gitops_ctl.cli.demo.telling import play
+from gitops_ctl.cli.demo.topology.story import TopologyStory
+from gitops_ctl.cli.demo.topology.world import topology_world
+
+_keep = click.option("--keep", is_flag=True, help="Leave everything running until Ctrl-C, to look around.")
+
+
+@click.group(invoke_without_command=True)
+@_keep
+@click.pass_context
+def demo(context: click.Context, *, keep: bool) -> None:
+    """Show the main job: from a signed commit to the cluster, and what is refused on the way."""
+    if context.invoked_subcommand is None:
+        asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=click.echo))
+    elif keep:
+        raise click.UsageError(f"--keep belongs behind {context.invoked_subcommand}")
+
+
+@demo.command()
+@_keep
+@click.option("--separate", is_flag=True, help="The switched cluster has an API server of its own.")
+def cni(*, keep: bool, separate: bool) -> None:
+    """Switch a cluster of Talos machines from kube-proxy to Cilium and back, with a pull request for the values.
+
+    Kubernetes and Gitea are real; nodes are simulated, and machines are played by stand-ins, so it needs a checkout.
+    """
+    asyncio.run(play("demo cni", partial(cni_world, separate=separate), SwitchStory, keep=keep, say=click.echo))
+
+
+@demo.command()
+@_keep
+def topology(*, keep: bool) -> None:
+    """Write racks into an inventory in Git: labels, profiles and flavors follow, and a busy queue drains and switches.
+
+    Kubernetes, Node Feature Discovery and Kueue are real; nodes are simulated.
+    """
+    asyncio.run(play("demo topology", topology_world, TopologyStory, keep=keep, say=click.echo))
+
+
+@demo.command()
+@_keep
+def rollout(*, keep: bool) -> None:
+    """Upgrade twelve switches by signed commits, canaries first; then one that fails stops another rollout.
+
+    Kubernetes, Gitea, manager and device workers are real; switches are played by stand-ins, so it needs a checkout.
+    """
+    asyncio.run(play("demo rollout", rollout_world, RolloutStory, keep=keep, say=click.echo))

@@ -1,0 +1,1 @@
+"""`gitops-ctl demo`: from a signed commit to the cluster."""

@@ -1,0 +1,1 @@
+"""`gitops-ctl demo rollout`: twelve switches are upgraded."""

@@ -1,0 +1,145 @@
+"""The world of `gitops-ctl demo rollout`: twelve stand-in switches, a forge, the manager, and the two device workers.
+
+API server, controllers and every process of the product are real, each with its own account and its shipped rights; kwok plays the Node on which
+the Pods of the workers run.
+"""
+
+import asyncio
+import json
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.cli.demo.forge import ForgeRepository, ForgeWorld, on_forge
+from gitops_ctl.cli.demo.rollout.repository import (
+    FIRST,
+    NAMESPACE,
+    SECOND,
+    TEAM,
+    example_switches,
+    write_fleet,
+)
+from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
+from gitops_ctl.cli.demo.world import require
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
+from gitops_ctl.local.controlplane import Options, issue_kubeconfig
+from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
+from gitops_ctl.local.product import PRODUCT_MANAGER, LocalManager, install_product, manager_process
+from gitops_ctl.local.switches import Switches
+from gitops_ctl.local.talosmachines import find_checkout
+
+FAILING: Final = "access-a2"
+"""The switch that does not boot the second image."""
+_NODE: Final = "host-1"
+_ALLOW: Final = "--image-source-allow=127.0.0.0/8"
+_MANAGER: Final = ("--managed-topology", "--worker-image=gitops-ctl:demo", _ALLOW)
+_WORKERS: Final = {"network": ("--start-spread=1", "--worker-poll=1", _ALLOW), "node": ("--start-spread=1",)}
+"""A switch tells nobody that it has booted, so it is asked each second; every other wait ends by a watch."""
+_DEVICES: Final = f"/apis/cisco.vk/v1alpha1/namespaces/{NAMESPACE}/ciscodevices"
+_ROLLOUTS: Final = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwarerollouts"
+
+
+class RolloutWorld(ForgeWorld):
+    """`switches` are the stand-ins."""
+
+    kinds = "ciscodevices,iosxesoftwarerollouts,iosxesoftwareupgrades"
+    collections = (_ROLLOUTS,)
+
+    def __init__(self, stage: Stage, cluster: Cluster, repository: ForgeRepository, switches: Switches) -> None:
+        super().__init__(stage, cluster, repository)
+        self.switches = switches
+
+    async def rollout_status(self, name: str) -> JsonObject:
+        """Empty when there is no such rollout."""
+        return object_at(await self.client.find(f"{_ROLLOUTS}/{name}") or EMPTY, "status")
+
+    async def devices(self) -> Sequence[JsonObject]:
+        return (await self.client.list_all(_DEVICES)).items
+
+
+async def rollout_world(stage: Stage) -> RolloutWorld:
+    """Start everything, with the fleet signed and pushed."""
+    checkout = find_checkout()
+    switches = Switches(stage.home / "switches", checkout=checkout, clock=stage.clock)
+    stage.stack.push_async_callback(switches.stop)
+    await switches.start(example_switches({FAILING: (SECOND.image.version,)}), (FIRST.image, SECOND.image))
+    cluster = await stage.cluster("system", Options(nodes=1, node_names=(_NODE,), durable=False), forge=True)
+    await install_product(cluster.client)
+    repository = await on_forge(stage, cluster, TEAM)
+    write_fleet(repository, switches.ports)
+    await repository.publish("Add the access switches and what every rollout keeps to", cluster)
+    await _install(cluster, checkout, switches)
+    stage.say(f"control plane: {cluster}")
+    stage.say(f"forge: Gitea at {cluster.state.forge}")
+    stage.say(f"switches: {len(switches.ports)} stand-ins, with gNOI over mutual TLS and NETCONF behind sshd")
+    stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
+    await _start_manager(stage, cluster)
+    await _start_workers(stage, cluster, switches)
+    return RolloutWorld(stage, cluster, repository, switches)
+
+
+async def _install(cluster: Cluster, checkout: Path, switches: Switches) -> None:
+    """The part of the chart that managed topology switches on, the Secrets of the switches, and a volume for the journal."""
+    chart = await _chart(checkout, {"managedTopology": {"enabled": True, "namespaces": [NAMESPACE]}})
+    await cluster.apply((tree for tree in chart if text_at(tree, "kind") != "Deployment"), manager=PRODUCT_MANAGER)
+    logins = (secret(NAMESPACE, name, switches.login(name)) for name in switches.ports)
+    await cluster.apply((secret(NAMESPACE, "access-tls", switches.tls()), *logins, _volume()))
+
+
+async def _chart(checkout: Path, values: Mapping[str, object]) -> list[JsonObject]:
+    """The objects of the chart, rendered by the tool of the checkout."""
+    program = "import json, sys; from tools.render_install import chart_objects; print(json.dumps(chart_objects(json.loads(sys.argv[1]))))"
+    done = await asyncio.create_subprocess_exec(
+        *(sys.executable, "-c", program, json.dumps(values)),
+        cwd=checkout,
+        stdout=asyncio.subprocess.PIPE,
+        stderr=asyncio.subprocess.PIPE,
+    )
+    out, err = await done.communicate()
+    require(not done.returncode, f"the chart cannot be rendered: {err.decode().strip()}")
+    found: list[JsonObject] = json.loads(out)
+    return found
+
+
+def _volume() -> JsonObject:
+    """What a storage class would make for the journal's claim."""
+    return {
+        "apiVersion": "v1",
+        "kind": "PersistentVolume",
+        "metadata": {"name": "journal"},
+        "spec": {
+            "capacity": {"storage": "1Gi"},
+            "accessModes": ["ReadWriteOnce"],
+            "hostPath": {"path": "/var/lib/gitops-ctl/journal"},
+        },
+    }
+
+
+async def _start_manager(stage: Stage, cluster: Cluster) -> None:
+    plain = manager_process(cluster.folder, url=cluster.state.url, clock=stage.clock)
+    process = replace(plain, argv=(*plain.argv, *_MANAGER))
+    manager = LocalManager(process, clock=stage.clock, on_change=lambda _pid, _exit: None)
+    stage.stack.push_async_callback(manager.stop)
+    await manager.start()
+
+
+async def _start_workers(stage: Stage, cluster: Cluster, switches: Switches) -> None:
+    """A process for the Pod of each plane, with the token that the kubelet of its Node gets."""
+    folder, url, user = cluster.folder, cluster.state.url, f"system:node:{_NODE}"
+    kubelet = await stage.connect(
+        issue_kubeconfig(folder, "kubelet", server=url, user=user, groups=("system:nodes",), clock=stage.clock)
+    )
+    place = Workplace(NAMESPACE, stage.home, {"SSL_CERT_FILE": str(switches.authority_file)}, _WORKERS)
+    for plane in PLANES:
+        pod = await worker_pod(cluster.client, namespace=NAMESPACE, plane=plane)
+        kubeconfig = await pod_kubeconfig(
+            kubelet,
+            pod,
+            namespace=NAMESPACE,
+            server=url,
+            authority=folder.certs / "ca.crt",
+            path=stage.home / f"worker-{plane}.kubeconfig",
+        )
+        await stage.spawn(place.process(plane, pod, kubeconfig=kubeconfig))

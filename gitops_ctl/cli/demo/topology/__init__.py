@@ -1,0 +1,1 @@
+"""`gitops-ctl demo topology`: racks come into an inventory."""
