@@ -6,6 +6,7 @@ namespaces of devices only.
 
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
+from datetime import datetime
 from typing import Any, Final
 
 from gitops_ctl.api.watched import without_managers
@@ -174,6 +175,11 @@ class Caches:
         keys = sorted(self.leases.cache.by_index(BY_DEVICE, device_key(device.namespace, device.name)))
         found = (self.leases.cache.get(key) for key in keys)
         return [lease for lease in found if lease is not None and lease.purpose == purpose]
+
+    def upgraded_at(self, device: NamespacedName) -> datetime | None:
+        """When the last upgrade of the device ended that is not settled yet."""
+        leaves = map(self.leaves.cache.get, self.leaves.cache.by_index(BY_DEVICE, str(device)))
+        return max((leaf.ended_at for leaf in leaves if leaf is not None and leaf.ended_at is not None), default=None)
 
     def pods_of(self, namespace: str, labels: Mapping[str, object]) -> tuple[JsonObject, ...]:
         """Pods of a namespace with all of these labels."""

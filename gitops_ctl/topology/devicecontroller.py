@@ -225,6 +225,7 @@ class _Pass:
             network=proof,
             now=self._now,
             freshness_s=self._freshness_s,
+            upgraded_at=self._ports.caches.upgraded_at(self._key),
         )
 
     def _desired(self, plane: Workplace) -> str:

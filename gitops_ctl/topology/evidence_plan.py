@@ -77,6 +77,7 @@ class Observed:
         phase, conditions: as they are written together with the snapshot.
         checked: types of the conditions whose check was made in this pass.
         freshness_s: the limit in force.
+        upgraded_at: the end of an upgrade that waits to be settled.
     """
 
     phase: str
@@ -85,6 +86,7 @@ class Observed:
     node: JsonObject
     now: datetime
     freshness_s: int
+    upgraded_at: datetime | None = None
 
 
 def snapshot(old: JsonObject, seen: Observed) -> JsonObject:
@@ -97,7 +99,11 @@ def snapshot(old: JsonObject, seen: Observed) -> JsonObject:
     digest = conditions_hash(seen.phase, seen.conditions)
     has_news = text_at(ready, "status") == "True" and heartbeat != text_at(old, "nodeReadyHeartbeatTime")
     is_same = text_at(old, "deviceConditionsHash") == digest
-    is_wanted = is_due(old, now=seen.now, freshness_s=seen.freshness_s) or is_ready_anew(old, seen.node)
+    is_wanted = (
+        is_due(old, now=seen.now, freshness_s=seen.freshness_s)
+        or is_ready_anew(old, seen.node)
+        or _is_from_before(old, seen.upgraded_at)
+    )
     if not heartbeat or (is_same and not (has_news and is_wanted)):
         return {name: value for name, value in old.items() if name not in ("network", "acceptedNetwork")}
     return {
@@ -126,6 +132,12 @@ def is_ready_anew(old: JsonObject, node: JsonObject) -> bool:
     ready = condition_of(object_at(node, "status"), "Ready") or {}
     since, seen = moment_at(ready, "lastTransitionTime"), moment_at(old, "nodeReadyHeartbeatTime")
     return text_at(ready, "status") == "True" and since is not None and (seen is None or since > seen)
+
+
+def _is_from_before(old: JsonObject, upgraded_at: datetime | None) -> bool:
+    """Whether the snapshot says nothing about the time after an upgrade: no other target begins until one does (13.7)."""
+    times = (moment_at(old, member) for member in ("observedAt", "nodeReadyHeartbeatTime"))
+    return upgraded_at is not None and any(at is None or at <= upgraded_at for at in times)
 
 
 def is_due(old: JsonObject, *, now: datetime, freshness_s: int) -> bool:

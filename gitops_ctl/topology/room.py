@@ -225,7 +225,7 @@ class TopologyRoom:
     def _waits_for_pulse(self, key: NamespacedName) -> bool:
         """Whether a heartbeat alone means anything for the device now."""
         device = self.caches.devices.cache.get(key)
-        if device is None or self.policy is None or not device.is_settled:
+        if device is None or self.policy is None or not device.is_settled or self.caches.upgraded_at(key):
             return True
         observed, claim = {"observedAt": device.observed_at}, device.claim
         limit_s = freshness_of(claim, policy_s=self.policy.health_freshness_s, campaigns=self.caches.asked())

@@ -6,6 +6,7 @@ heartbeat changed.
 
 import zlib
 from collections.abc import Iterator, Mapping
+from datetime import datetime
 from typing import Final, NamedTuple
 
 import msgspec
@@ -15,6 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at, text_at
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.revision import secrets_of
+from gitops_ctl.fleet.trees import moment_at
 from gitops_ctl.kube.cache import Cache
 from gitops_ctl.topology.identity_plan import Claim
 from gitops_ctl.topology.maintenance_plan import has_open_claim
@@ -166,11 +168,16 @@ def seen_lease(tree: JsonObject) -> SeenLease:
 
 
 class SeenLeaf(NamedTuple):
-    """What is kept of a leaf: whose it is, and how far it is, so that a step of it wakes its device."""
+    """What is kept of a leaf: whose it is, and how far it is, so that a step of it wakes its device.
+
+    Attributes:
+        ended_at: its completion time, as long as it waits to be settled.
+    """
 
     device: NamespacedName
     step: tuple[str, ...]
     is_claimed: bool
+    ended_at: datetime | None
 
 
 def seen_leaf(tree: JsonObject) -> SeenLeaf:
@@ -184,7 +191,8 @@ def seen_leaf(tree: JsonObject) -> SeenLeaf:
         str("managerRecovery" in status),
         text_at(status, "completionTime"),
     )
-    return SeenLeaf(device, step, has_open_claim(tree))
+    is_settled = text_at(status, "managerAdmission", "state") == "Settled"
+    return SeenLeaf(device, step, has_open_claim(tree), None if is_settled else moment_at(status, "completionTime"))
 
 
 class Versions(Mapping[str, str]):

@@ -42,6 +42,7 @@ class Found:
         gnoi: None when it could not be checked now.
         now: of our own clock.
         freshness_s: the limit of evidence in force.
+        upgraded_at: the end of an upgrade that waits to be settled.
     """
 
     topology: Topology
@@ -51,6 +52,7 @@ class Found:
     network: Proof
     now: datetime
     freshness_s: int
+    upgraded_at: datetime | None = None
 
 
 def status_of(found: Found) -> JsonObject:
@@ -136,6 +138,7 @@ def _health(found: Found, phase: str, conditions: list[JsonObject]) -> JsonObjec
         node=topology.node,
         now=found.now,
         freshness_s=found.freshness_s,
+        upgraded_at=found.upgraded_at,
     )
     new: dict[str, JsonValue] = dict(snapshot(old, seen))
     network = object_at(old, "network")

@@ -38,6 +38,8 @@ class NodeUnit:
         self._netconf = netconf
         self._bound = ""
         self._seen = ""
+        self._looked_after = ""
+        """Token of the last maintenance that a look has followed."""
         retry_s = served.intervals.worker_poll_s
         told = str(place.key)
         self._status = Duty("node", self._write, clock=served.clock, retry_s=retry_s, told=told)
@@ -59,12 +61,23 @@ class NodeUnit:
         """The CiscoDevice was changed: look at once when the manager waits for an answer."""
         device = self.place.device
         seen = _awaited(device) if device is not None else ""
-        if seen != self._seen:
+        if seen != self._seen or self._ended_maintenance():
             self._seen = seen
             self._status.ask()
 
+    def _ended_maintenance(self) -> str:
+        """Token of a maintenance that no look has followed yet: its whole campaign waits for that look (13.7)."""
+        session = self.place.device.session if self.place.device is not None else None
+        if session is None or session.phase != "Settled" or session.session_token == self._looked_after:
+            return ""
+        return session.session_token
+
     async def _write(self) -> float | None:
-        intervals = self._served.intervals
+        intervals, clock = self._served.intervals, self._served.clock
+        if ended := self._ended_maintenance():
+            self._looked_after = ended
+            # Times are whole seconds, and a heartbeat of the second in which the upgrade ended proves nothing.
+            await clock.sleep(1 - clock.wall().microsecond / 1e6)
         device = self.place.device
         if device is None or device.deleting:
             self._bound = ""
@@ -79,7 +92,7 @@ class NodeUnit:
         node = await self._served.client.get(path)
         if writer_problem(node, device_uid=device.uid, pod_uid=self._served.who.pod_uid):
             return intervals.worker_poll_s
-        tree = node_tree(node, look, revision=material.revision, now=self._served.clock.wall())
+        tree = node_tree(node, look, revision=material.revision, now=clock.wall())
         await self._served.client.apply(
             path, tree, manager=FIELD_MANAGER_DEVICE_WORKER, force=True, subresource="status"
         )

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device.worker import maintenance
 from gitops_ctl.device.worker.history import NOBODYS
 from gitops_ctl.device.worker.place import Place
@@ -32,6 +33,7 @@ async def an_open_leaf(planes: Planes, *, state: str = "Granted") -> Leaf:
     tree = an_upgrade(name="leaf-1", namespace="campus", deviceRef={"name": "access-1"})
     tree["metadata"]["annotations"] = {
         **{names.DEVICE_UID: device["metadata"]["uid"], names.DEVICE_NAME: "access-1"},
+        names.DEVICE_NAMESPACE: "campus",
         **({names.NODE_NAME: node["nodeName"]} if node else {}),
     }
     made: Any = await planes.world.admin.create(LEAVES, tree)
@@ -67,6 +69,20 @@ def the_place(planes: Planes) -> Place:
     return place
 
 
+async def a_leaf_in_maintenance(planes: Planes) -> Leaf:
+    await planes.switch()
+    await planes.node()
+    await planes.network()
+    await planes.world.ready()
+    leaf = await an_open_leaf(planes)
+
+    async def is_acknowledged() -> bool:
+        return await maintenance.ask(planes.equipment, the_place(planes), leaf) is not None
+
+    await planes.world.until(is_acknowledged, what="the manager acknowledges")
+    return leaf
+
+
 def test_each_upgrade_of_the_namespace_is_carried_out_and_again_when_it_changes(tmp_path: Path) -> None:
     async def story(planes: Planes) -> None:
         await planes.switch()
@@ -84,20 +100,11 @@ def test_each_upgrade_of_the_namespace_is_carried_out_and_again_when_it_changes(
 
 def test_maintenance_is_asked_for_acknowledged_and_settled_once_it_is_let_go(tmp_path: Path) -> None:
     async def story(planes: Planes) -> None:
-        await planes.switch()
-        await planes.node()
-        await planes.network()
-        await planes.world.ready()
-        leaf = await an_open_leaf(planes)
-
-        async def is_acknowledged() -> bool:
-            return await maintenance.ask(planes.equipment, the_place(planes), leaf) is not None
-
-        await planes.world.until(is_acknowledged, what="the manager acknowledges")
+        leaf = await a_leaf_in_maintenance(planes)
         lease: Any = await planes.world.get(LEASE)
         assert lease["spec"]["holderIdentity"] == f"software-upgrade/{leaf.uid}"
         writes = len(planes.writes)
-        assert await is_acknowledged()
+        assert await maintenance.ask(planes.equipment, the_place(planes), leaf) is not None
         assert len(planes.writes) == writes, "asking again writes nothing"
 
         done = {"phase": "Cancelled", "completionTime": "2026-02-01T00:00:00Z"}
@@ -112,6 +119,22 @@ def test_maintenance_is_asked_for_acknowledged_and_settled_once_it_is_let_go(tmp
         assert "holderIdentity" not in lease["spec"]
         assert not [key for key in lease["metadata"]["annotations"] if key.startswith(names.MAINTENANCE)]
         await maintenance.let_go(planes.equipment, the_place(planes), leaf)
+
+    in_planes(tmp_path, story)
+
+
+def test_health_is_proven_at_once_after_an_upgrade_and_then_at_its_usual_pace(tmp_path: Path) -> None:
+    async def story(planes: Planes) -> None:
+        leaf, clock = await a_leaf_in_maintenance(planes), planes.world.clock
+        ended = to_rfc3339(clock.wall())
+        done = {"phase": "Cancelled", "completionTime": ended}
+        await planes.world.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": done}, subresource="status")
+        await maintenance.let_go(planes.equipment, the_place(planes), leaf)
+        await clock.sleep(2)
+        proven = await planes.status("healthObservation")
+        assert min(proven["observedAt"], proven["nodeReadyHeartbeatTime"]) > ended
+        await clock.sleep(90)
+        assert (await planes.status("healthObservation"))["observedAt"] == proven["observedAt"]
 
     in_planes(tmp_path, story)
 
@@ -158,7 +181,9 @@ def test_a_session_that_is_the_answer_to_anything_else_permits_nothing(tmp_path:
         await planes.world.admin.patch_merge(
             LEASE, {"metadata": {"annotations": {f"{names.MAINTENANCE}session-token": "another-token-of-20"}}}
         )
-        assert await is_acknowledged(), "the request is made good again"
+        assert await maintenance.ask(planes.equipment, the_place(planes), leaf) is not None, (
+            "the request is made good again"
+        )
         asked: Any = await planes.world.get(LEASE)
         assert asked["metadata"]["annotations"][f"{names.MAINTENANCE}session-token"] == token
 
