@@ -14,19 +14,18 @@ from gitops_ctl.core.jsonvalue import int_at, object_at, text_at
 from gitops_ctl.core.moment import from_rfc3339, to_rfc3339
 from gitops_ctl.fleet.leaf import FROM_ACTIVATION_ON, Leaf
 from gitops_ctl.fleet.trees import moment_at
+from gitops_ctl.rollout.budgets import ledger_refusal
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.grant import ready_for_grant
-from gitops_ctl.rollout.ledger_arithmetic import reserve
-from gitops_ctl.rollout.ledger_transitions import Acquisition
 from gitops_ctl.rollout.lock import judged as lock_judged
 from gitops_ctl.rollout.progress import TargetPhase, TargetStanding
 from gitops_ctl.rollout.refusal import Refusal
 from gitops_ctl.rollout.settlement import After, Open, Soaking, judged, soak_s
 from gitops_ctl.rollout.targets import Target
-from gitops_ctl.rollout.validation import admissible, lock_claim, request_of
+from gitops_ctl.rollout.validation import admissible, lock_claim
 
 SOON: Final = "NextPass"
-_NO_LOCK: Final = "0" * 32
+
 _RECOVER: Final = (
     "if the device is dead or its outcome cannot be proven, two persons sign a recovery: `gitops-ctl rollout recover`"
 )
@@ -78,11 +77,7 @@ def _refusal(seen: Seen, campaign: CampaignState, target: Target) -> Refusal | N
     lock = lock_judged(found.device, lock_claim(campaign, target))
     if isinstance(lock, Refusal):
         return lock
-    if seen.ledger is None:
-        return None
-    which = Acquisition(campaign.reservation_of(target), campaign.effective.number, _NO_LOCK)
-    answer = reserve(seen.ledger, found.policy, found.fleet, request_of(found, which, child_name=target.child_name))
-    return answer if isinstance(answer, Refusal) else None
+    return None if seen.ledger is None else ledger_refusal(seen.ledger, found)
 
 
 def _of_leaf(

@@ -12,6 +12,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.kube.answers import AlreadyExists
+from gitops_ctl.rollout.budgets import Budgets
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.epochs import may_rearm
 from gitops_ctl.rollout.fence import Revocation, fence
@@ -67,11 +68,17 @@ class _Step:
 
 
 async def admit(
-    ports: Ports, begun: CampaignState, target: Target, *, activation: Activation | None = None
+    ports: Ports,
+    begun: CampaignState,
+    target: Target,
+    *,
+    activation: Activation | None = None,
+    budgets: Budgets | None = None,
 ) -> Admitted | Refusal:
     """Admit one target of a campaign, or say why not.
 
-    Also repairs a leaf that has no admission yet, re-arms one for a new epoch, and ends a release that was begun.
+    Also repairs a leaf that has no admission yet, re-arms one for a new epoch, and ends a release that was begun.  With `budgets`
+    nothing is written for a target that has no room.
 
     Raises:
         TransientError, Conflict: how far it came is found out by the next pass, which runs the same steps.
@@ -82,6 +89,10 @@ async def admit(
     if isinstance(valid, Refusal):
         await _release_leftover(step, facts)
         return valid
+    if budgets is not None and valid.device.lock is None:
+        full = budgets.full(await ports.ledger(begun).read(), valid)
+        if full is not None:
+            return full
     locked = await ports.locks.acquire(lock_claim(begun, target))
     if isinstance(locked, ReleaseFirst):
         await step.release(locked.acquisition)

@@ -20,6 +20,7 @@ from gitops_ctl.rollout.activationrun import PREPARATION, run_of, unplanned
 from gitops_ctl.rollout.admission import admit
 from gitops_ctl.rollout.approval import REVOKED, ApprovalJudgement, ApprovalState, judge_approval
 from gitops_ctl.rollout.authority import Authority
+from gitops_ctl.rollout.budgets import Budgets
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.control import (
     RESUME_AUTHORIZED,
@@ -328,11 +329,13 @@ class CampaignPass:
 
     async def _admit_one(self, found: dict[str, Stepped], resume: tuple[str, str] | None) -> Passed:
         """Walk the targets in name order and admit the first that passes, unless something soaks or is blocked (S3)."""
-        admitted, ends, why = False, "", ""
+        admitted, ends, why, budgets = False, "", "", Budgets()
         stopping = next((one.standing for one in found.values() if one.standing.phase in _STOPS), None)
         if stopping is None:
             for target in self._open_targets(found):
-                answer = await admit(self._ports, self._campaign, target, activation=self._run.activation(target))
+                answer = self._still_waits(target, budgets) or await admit(
+                    self._ports, self._campaign, target, activation=self._run.activation(target), budgets=budgets
+                )
                 leaf = self._leaves.get(self._run.leaf_name(target))
                 if not isinstance(answer, Refusal):
                     word = "ReservationGranted" if leaf is None else "PolicyEpochRearmed"
@@ -355,6 +358,12 @@ class CampaignPass:
         return self._passed(
             Standing(phase, targets, message, approved=True, canary_resume=resume), list(found.values())
         )
+
+    def _still_waits(self, target: Target, budgets: Budgets) -> Refusal | None:
+        """Never a device with a lock: a pass that was cut off may have left it, and an admission gives it back."""
+        device = self._ports.seen_device(NamespacedName(self._campaign.namespace, target.device_name))
+        is_free = device is not None and device.lock is None
+        return budgets.still_full(target, self._before.get(target.device_uid)) if is_free else None
 
     def _open_targets(self, found: Mapping[str, Stepped]) -> Sequence[Target]:
         """Targets that wait for an admission; of the second wave only once every canary is settled."""

@@ -8,6 +8,7 @@ from typing import NamedTuple
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
 from gitops_ctl.fleet import names
+from gitops_ctl.rollout.targetsteps import HEALTH_GATE
 from gitops_ctl.trust.declared import owner_of
 
 ENDED = frozenset({"Succeeded", "Cancelled"})
@@ -38,10 +39,11 @@ def seen_rollout(tree: JsonObject) -> SeenRollout:
     """Trim a rollout."""
     status, owner = object_at(tree, "status"), owner_of(tree)
     targets = objects_at(status, "frozenPlan", "targets")
+    is_gated = any(text_at(one, "reason") == HEALTH_GATE for one in objects_at(status, "targets"))
     return SeenRollout(
         is_planned=bool(object_at(status, "frozenPlan")),
         is_ended=text_at(status, "phase") in ENDED,
-        is_moving=text_at(status, "phase") in _MOVING,
+        is_moving=text_at(status, "phase") in _MOVING or is_gated,
         devices=frozenset(text_at(target, "deviceName") for target in targets),
         secrets=frozenset(secrets_of(tree)),
         source=None if owner is None else NamespacedName(owner.namespace, owner.source),

@@ -7,6 +7,7 @@ import pytest
 
 from gitops_ctl.fleet.names import NETWORK_WORKER_POD_NAME, NETWORK_WORKER_POD_UID
 from gitops_ctl.rollout.authority import Block
+from gitops_ctl.rollout.watched import seen_rollout
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, NODES, ROLLOUTS, SYSTEM
 from tests.support.kube_crash import Crash
 from tests.support.rollout_authority import by
@@ -232,6 +233,27 @@ async def test_a_full_budget_blocks_the_target_with_its_numbers_and_lets_it_in_l
     await campaign.once()
     assert campaign.phases()["edge-3"] == "Blocked"
     assert "1 of 1" in campaign.status["targets"][2]["message"]
+
+
+async def test_targets_that_wait_for_a_budget_cost_no_write_and_only_the_first_is_read_again() -> None:
+    campaign = Campaign(count=5, policy={"globalMaxUnavailable": 1}, pauseAfterCanary=False)
+    await campaign.once()
+    await campaign.upgrade("edge-1")
+    await campaign.settle("edge-1", 60)
+    api = campaign.world.api
+    version = api.store.version
+    await campaign.once()
+    api.audit.clear()
+    await campaign.once()
+    assert [campaign.phases()[f"edge-{number}"] for number in (3, 4, 5)] == ["Blocked"] * 3
+    assert {change.collection for change in api.store.log if change.version > version} == {ROLLOUTS}
+    assert not {entry.name for entry in api.audit} & {"edge-4", "edge-5"}
+
+
+@pytest.mark.parametrize("phase", ["Failed", "Paused"])
+def test_evidence_wakes_a_stopped_campaign_only_while_a_target_waits_for_it(phase: str) -> None:
+    for reason, wakes in (("PostMutationHealthGate", True), ("CampaignTargetFailed", False)):
+        assert seen_rollout({"status": {"phase": phase, "targets": [{"reason": reason}]}}).is_moving is wakes
 
 
 async def test_an_unchanged_campaign_gives_the_same_status(campaign: Campaign) -> None:
