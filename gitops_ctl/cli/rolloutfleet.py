@@ -3,10 +3,13 @@
 from collections.abc import Callable, Iterable, Mapping
 from typing import Any, NamedTuple
 
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet.device import Device, device_of
 from gitops_ctl.fleet.node import NodeSeen, node_of
+from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.cache import Change, Entry
+from gitops_ctl.rollout.bootstrap import policy_record
 from gitops_ctl.rollout.fleetlook import Seen, Version
 from gitops_ctl.rollout.inventory import Wake
 from gitops_ctl.topology.caches import Caches
@@ -25,7 +28,8 @@ class _Known(NamedTuple):
 def _known(key: NamespacedName, device: Entry[SeenDevice], nodes: Mapping[NamespacedName, Entry[SeenNode]]) -> _Known:
     node_key = NamespacedName("", device.value.claim.node_name)
     node = nodes.get(node_key)
-    return _Known((device.version, _version_of(node)), node_key, Seen(key, _judged_by(device, node)))
+    form = hash((device.value.form, None if node is None else (node.uid, node.value.asked)))
+    return _Known((device.version, _version_of(node)), node_key, Seen(key, _judged_by(device, node), form))
 
 
 def _version_of(node: Entry[SeenNode] | None) -> str:
@@ -54,6 +58,14 @@ class ManagedFleet:
         caches = self._caches
         is_empty = caches.policies.usable and caches.devices.usable and not caches.devices.cache
         return caches.usable or is_empty
+
+    def policy(self) -> FleetPolicy | None:
+        """What is wrong with a policy is told by the room of the devices."""
+        tree = self._caches.policies.cache.get(self._policy)
+        try:
+            return None if tree is None else policy_record(tree).policy
+        except Refused:
+            return None
 
     def seen(self) -> Iterable[Seen]:
         """Every device with its versions and those of its Node."""

@@ -27,7 +27,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.answers import Gone, KindNotServed
 from gitops_ctl.kube.cache import Cache, Change, Entry, changes_of_event, diff_relist, is_mass_removal
 from gitops_ctl.kube.mapper import Resource
-from gitops_ctl.kube.transport import IDLE_S, KubeClient, StreamSilent, WatchEvent
+from gitops_ctl.kube.transport import IDLE_S, PAGE_SIZE, KubeClient, StreamSilent, WatchEvent
 
 T = TypeVar("T")
 Handler = Callable[[Change[T]], None]
@@ -106,6 +106,7 @@ class Informer(Generic[T]):
         namespace: str = "",
         timing: Timing | None = None,
         metadata_only: bool = False,
+        page_size: int = PAGE_SIZE,
     ) -> None:
         """`trim` keeps what others need of an object, and never raises.  `selector` is a label selector.
 
@@ -123,6 +124,7 @@ class Informer(Generic[T]):
         self._path = resource.path(namespace)
         self._selector = selector
         self._trim = trim
+        self._page_size = page_size
         self._metadata_only = metadata_only
         self._timing = timing or Timing()
         self.on_lost: Callable[[], None] = lambda: None
@@ -234,7 +236,11 @@ class Informer(Generic[T]):
         self.counts["list"] += 1
         began_s = self._client.clock.boot_s()
         listed = await self._client.collect(
-            self._path, keep=self._keep, label_selector=self._selector, metadata_only=self._metadata_only
+            self._path,
+            keep=self._keep,
+            page_size=self._page_size,
+            label_selector=self._selector,
+            metadata_only=self._metadata_only,
         )
         changes = diff_relist(cached=self.cache.entries(), listed=dict(listed.items))
         suspect = is_mass_removal(changes, cached=len(self.cache))

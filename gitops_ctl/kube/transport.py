@@ -209,6 +209,7 @@ class KubeClient:
         label_selector: str | None = None,
         account: str | None = None,
         metadata_only: bool = False,
+        page_size: int = PAGE_SIZE,
     ) -> Listed[T]:
         """What `keep` makes of each object of the whole list; begins again when the snapshot is lost.
 
@@ -216,7 +217,7 @@ class KubeClient:
         server sends nothing else of an object.
         """
         accept = METADATA_ONLY.format("List") if metadata_only else JSON
-        for limit in (PAGE_SIZE, PAGE_SIZE, 0):
+        for limit in (page_size, page_size, 0):
             items: list[T] = []
             version = ""
             try:

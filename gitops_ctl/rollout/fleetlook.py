@@ -7,6 +7,7 @@ and the policy are judged anew only when one of them changed; only the age of it
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from sys import intern
 from typing import NamedTuple, TypeAlias
 
 from gitops_ctl.core.ids import NamespacedName
@@ -60,10 +61,14 @@ class Ages:
 
 
 class Seen(NamedTuple):
-    """One device by name, with the versions that it and its Node had when they were seen."""
+    """One device by name, with the versions that it and its Node had when they were seen.
+
+    `form` stays the same while nothing but evidence is renewed; None where that is not known.
+    """
 
     key: NamespacedName
     version: Version
+    form: int | None = None
 
 
 Read = Callable[[NamespacedName], tuple[Device, NodeSeen | None] | None]
@@ -81,6 +86,7 @@ class _Known:
     """
 
     version: Version | None
+    form: int | None
     labels: Mapping[str, str]
     standing: Standing | HealthProblem | None
     available: Member | None = None
@@ -139,10 +145,11 @@ class FleetMemo:
         target = now - timedelta(seconds=min(limits.everybody_s, limits.targets_s))
         before, self._known = self._known, {}
         members, problems = [], []
-        for key, version in sorted(seen):
+        for one in sorted(seen):
+            key = one.key
             known = before.get(key)
-            if known is None or known.version != version:
-                known = self._judge(key, version, read, known)
+            if known is None or known.version != one.version:
+                known = self._judge(one, read, known)
             if known is None:
                 continue
             self._known[key] = known
@@ -159,20 +166,28 @@ class FleetMemo:
             self._membership = ""
         return FleetLook(tuple(members), tuple(problems), self._groups_hash())
 
-    def unknown(self, seen: Iterable[Seen], policy: FleetPolicy) -> list[Seen]:
-        """Those of which a look would have to read something."""
+    def form(self, seen: Sequence[Seen]) -> FleetLook:
+        """A look without members, once all that is `unknown` was learned: what a plan takes from the fleet rests on no evidence."""
+        if len(self._known) > len(seen):
+            self._known = {one.key: self._known[one.key] for one in seen if one.key in self._known}
+            self._membership = ""
+        bad = {key: known.standing for key, known in self._known.items() if isinstance(known.standing, HealthProblem)}
+        return FleetLook((), tuple(_problem(key, bad[key]) for key in sorted(bad)), self._groups_hash())
+
+    def unknown(self, seen: Iterable[Seen], policy: FleetPolicy, *, by_form: bool = False) -> list[Seen]:
+        """Those of which a look would have to read something; `by_form` leaves out those with nothing new but evidence."""
         self._take_policy(policy)
         found = []
         for one in seen:
             known = self._known.get(one.key)
-            if known is None or known.version != one.version:
+            if known is None or (known.form != one.form if by_form and one.form else known.version != one.version):
                 found.append(one)
         return found
 
     def learn(self, one: Seen, read: Read, policy: FleetPolicy) -> None:
         """Judge one device before somebody looks."""
         self._take_policy(policy)
-        known = self._judge(one.key, one.version, read, self._known.get(one.key))
+        known = self._judge(one, read, self._known.get(one.key))
         if known is not None:
             self._known[one.key] = known
 
@@ -194,9 +209,9 @@ class FleetMemo:
         if meaning != self._meaning:
             self._meaning, self._known, self._membership = meaning, {}, ""
 
-    def _judge(self, key: NamespacedName, version: Version, read: Read, before: _Known | None) -> _Known | None:
+    def _judge(self, one: Seen, read: Read, before: _Known | None) -> _Known | None:
         assert self._policy is not None
-        found = _judged(read(key), version, self._policy)
+        found = _judged(read(one.key), one, self._policy)
         if found is None or before is None or found.groups != before.groups:
             self._membership = ""
         return found
@@ -213,18 +228,21 @@ def _versions(device: Device, node: NodeSeen | None) -> Version:
     return device.uid, device.resource_version, *has_node
 
 
-def _judged(found: tuple[Device, NodeSeen | None] | None, version: Version, policy: FleetPolicy) -> _Known | None:
+def _judged(found: tuple[Device, NodeSeen | None] | None, one: Seen, policy: FleetPolicy) -> _Known | None:
     if found is None:
         return None
-    device, node = found
+    (device, node), version = found, one.version
     is_known = bool(version[1]) and bool(version[2]) is bool(version[3])
     in_fleet = device.retired is None and matches_fleet(policy, device.labels)
     standing = standing_of(device, node, policy) if in_fleet else None
+    # A fleet has few different labels: each text is kept once.
+    labels = {intern(key): intern(value) for key, value in device.labels.items()}
     if not isinstance(standing, Standing):
-        return _Known(version if is_known else None, device.labels, standing)
+        return _Known(version if is_known else None, one.form, labels, standing)
     return _Known(
         version if is_known else None,
-        device.labels,
+        one.form,
+        labels,
         standing,
         available=standing.at_best,
         unavailable=standing.at_worst,

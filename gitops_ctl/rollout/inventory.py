@@ -34,6 +34,9 @@ class Inventory(Protocol):
     def usable(self) -> bool:
         """Whether everything was seen: only then may anything be concluded."""
 
+    def policy(self) -> FleetPolicy | None:
+        """The fleet policy as it was seen last; None without one that can be read."""
+
     def seen(self) -> Iterable[Seen]:
         """Every device with its versions."""
 
@@ -60,21 +63,45 @@ class FleetBook:
         self._memo = FleetMemo()
         self._planned: dict[NamespacedName, tuple[Version, tuple[Device, NodeSeen | None] | None]] = {}
         self._learning: asyncio.Task[None] | None = None
+        self._changes = 0
 
     def look(self, policy: FleetPolicy, ages: Ages | None = None) -> FleetLook | None:
         """The fleet now; None until it was seen and judged."""
-        if not self._inventory.usable or self._is_learning:
-            return None
-        seen = tuple(self._inventory.seen())
-        unknown = self._memo.unknown(seen, policy)
-        if len(unknown) > AT_ONCE:
-            self._learning = asyncio.create_task(self._learn(unknown, policy), name="fleet")
+        seen = self._judged(policy, at_once=AT_ONCE, by_form=False)
+        if seen is None:
             return None
         return self._memo.over(seen, self._inventory.read, policy=policy, now=self._clock.wall(), ages=ages)
 
+    def changed(self) -> None:
+        """A device was changed.  After many of them the fleet is judged before anybody asks, so that no plan waits for that."""
+        self._changes += 1
+        if self._changes <= AT_ONCE or self._is_learning or not self._inventory.usable:
+            return
+        self._changes = 0
+        if (policy := self._inventory.policy()) is not None:
+            self._form(policy, at_once=STEP)
+
+    def _form(self, policy: FleetPolicy, *, at_once: int) -> FleetLook | None:
+        """As `look`, without members."""
+        seen = self._judged(policy, at_once=at_once, by_form=True)
+        return None if seen is None else self._memo.form(seen)
+
+    def _judged(self, policy: FleetPolicy, *, at_once: int, by_form: bool) -> tuple[Seen, ...] | None:
+        """Every device, judged; None when more than `at_once` have yet to be, which then begins."""
+        if not self._inventory.usable or self._is_learning:
+            return None
+        seen = tuple(self._inventory.seen())
+        unknown = self._memo.unknown(seen, policy, by_form=by_form)
+        if len(unknown) > at_once:
+            self._learning = asyncio.create_task(self._learn(unknown, policy), name="fleet")
+            return None
+        for one in unknown:
+            self._memo.learn(one, self._inventory.read, policy)
+        return seen
+
     async def for_planning(self, policy: FleetPolicy, rollout: JsonObject) -> FleetSeen | None:
         """The devices that a plan may select, with their Nodes, and the look; None until the fleet was seen and judged."""
-        look = self.look(policy)
+        look = self._form(policy, at_once=AT_ONCE)
         if look is None:
             return None
         try:
@@ -107,10 +134,8 @@ class FleetBook:
         return found
 
     def forget(self) -> None:
-        """Nobody asks any more: what was judged is judged anew when somebody does."""
+        """There is no plan any more whose devices are worth keeping."""
         self._planned.clear()
-        if not self._is_learning:
-            self._memo = FleetMemo()
 
     async def close(self) -> None:
         """End what runs beside the passes."""

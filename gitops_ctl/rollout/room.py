@@ -1,7 +1,7 @@
 """The running rollout room: which change wakes which campaign, and the ports of its controller (rollouts.md, sections 9.1, 11.8 and 13.8).
 
 A campaign is looked at when it, a leaf, a device or a Node of it, a source Secret, the fleet policy or the accepted revision changes.  Devices
-and Nodes are those of the room that looks after them.  While there is no rollout, one kind is watched and nothing else happens.
+and Nodes are those of the room that looks after them.  While there is no rollout, one kind is watched and nothing else is asked for.
 """
 
 import asyncio
@@ -246,6 +246,7 @@ class RolloutRoom:
 
     def _device_changed(self, key: NamespacedName) -> None:
         """Those that it is a target of, and those that may select it."""
+        self.book.changed()
         named = self.rollouts.cache.by_index(BY_DEVICE, str(key))
         planned_anew = self.rollouts.cache.by_index(BY_DEVICE, key.namespace)
         for campaign in (*named, *planned_anew):
@@ -253,6 +254,7 @@ class RolloutRoom:
 
     def _evidence_changed(self, key: NamespacedName) -> None:
         """Those that wait for the health of a target, at most once in a while: a campaign may have a hundred of them."""
+        self.book.changed()
         for campaign in self.rollouts.cache.by_index(BY_DEVICE, str(key)):
             seen = self.rollouts.cache.get(campaign)
             if seen is not None and seen.is_moving:

@@ -14,7 +14,7 @@ from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.identity import device_key
-from gitops_ctl.kube.cache import Change
+from gitops_ctl.kube.cache import Change, Entry
 from gitops_ctl.kube.informer import Informer, Timing
 from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.transport import KubeClient
@@ -50,6 +50,8 @@ LEASE: Final = Resource(GroupVersionKind("coordination.k8s.io", "v1", "Lease"), 
 BY_CLAIM: Final = "claim"
 BY_DEVICE: Final = "device"
 BY_SECRET: Final = "named secret"  # noqa: S105  an index
+_DEVICES_A_PAGE: Final = 100
+"""A device with its network samples is a tree of 50 KiB and more, and a process keeps the memory that a page has needed."""
 _OWNED: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
 
 
@@ -65,7 +67,9 @@ class Caches:
             )
 
         self.policies = whole(CONFIG_MAP, f"{names.COMPONENT}={names.COMPONENT_POLICY}", options.namespace)
-        self.devices: Informer[SeenDevice] = Informer(client, DEVICE, trim=seen_device, timing=timing)
+        self.devices: Informer[SeenDevice] = Informer(
+            client, DEVICE, trim=seen_device, timing=timing, page_size=_DEVICES_A_PAGE
+        )
         self.devices.cache.add_index(BY_CLAIM, lambda _key, device: _index_of(device.claim))
         self.devices.cache.add_index(BY_SECRET, lambda key, device: [f"{key.namespace}/{n}" for n in device.secrets])
         virtual = f"{names.NODE_TYPE}={names.TYPE_VIRTUAL}"
@@ -170,11 +174,11 @@ class Caches:
         """Keys of the devices that want the Node of that name."""
         return self.devices.cache.by_index(BY_CLAIM, f"node {name}")
 
-    def leases_of(self, device: NamespacedName, *, purpose: str) -> list[SeenLease]:
+    def leases_of(self, device: NamespacedName, *, purpose: str) -> dict[NamespacedName, Entry[SeenLease]]:
         """The device's Leases for a purpose, by name."""
         keys = sorted(self.leases.cache.by_index(BY_DEVICE, device_key(device.namespace, device.name)))
-        found = (self.leases.cache.get(key) for key in keys)
-        return [lease for lease in found if lease is not None and lease.purpose == purpose]
+        entries = self.leases.cache.entries()
+        return {key: entries[key] for key in keys if entries[key].value.purpose == purpose}
 
     def upgraded_at(self, device: NamespacedName) -> datetime | None:
         """When the last upgrade of the device ended that is not settled yet."""

@@ -68,7 +68,7 @@ class DeviceController:
         Returns:
             Seconds until it has to be looked at again, None when only an event can change anything.
         """
-        device = self._ports.caches.device(key)
+        device = self._ports.caches.devices.cache.get(key)
         if device is None:
             self._written.forget(key)
             return None
@@ -77,7 +77,7 @@ class DeviceController:
             return later_s if caches.is_needed else None
         if self._written.is_unseen(key):
             return later_s
-        return await self._step(device)
+        return await self._step(device.tree())
 
     async def _step(self, device: JsonObject) -> float | None:
         policy = self._ports.policy()
@@ -194,7 +194,7 @@ class _Pass:
 
     def _lease(self) -> JsonObject | None:
         found = self._ports.caches.leases_of(self._key, purpose=names.LEASE_MUTATION)
-        return found[0].tree() if found else None
+        return next((entry.value.tree() for entry in found.values()), None)
 
     def _maintenance(self, topology: Topology, leaf: JsonObject | None) -> MaintenanceStep:
         node = topology.node or {}

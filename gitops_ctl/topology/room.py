@@ -256,8 +256,9 @@ class TopologyRoom:
         limits = {one.policy_s if one is not None else 0 for one in (old, new)}
         # Stricter than the policy now: evidence of every device has to be younger, and nobody else tells them.
         is_strict = self.policy is not None and 0 < max(limits) < self.policy.health_freshness_s and len(limits) > 1
+        asks_more = new is not None and self.policy is not None and new.age_s < self.policy.health_freshness_s
         for key in list(self.caches.devices.cache):
-            if is_strict or key.namespace == change.key.namespace:
+            if is_strict or (asks_more and key.namespace == change.key.namespace):
                 self.queues["ciscodevice"].add(key)
 
     def _worker_changed(self, change: Change[JsonObject]) -> None:

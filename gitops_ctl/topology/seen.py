@@ -7,6 +7,7 @@ heartbeat changed.
 import zlib
 from collections.abc import Iterator, Mapping
 from datetime import datetime
+from sys import intern
 from typing import Final, NamedTuple
 
 import msgspec
@@ -28,19 +29,33 @@ _PLAIN: Final = len("2026-01-01T00:00:00Z")
 
 
 class Packed(NamedTuple):
-    """One object, as small as it gets."""
+    """One object, as small as it gets; `model` is the preset dictionary, which it shares with many others."""
 
     data: bytes
+    model: bytes
 
     def tree(self) -> JsonObject:
         """The object."""
-        found: JsonObject = _decode(zlib.decompress(self.data))  # type: ignore[assignment]
+        found: JsonObject = _decode(zlib.decompressobj(zdict=self.model).decompress(self.data))  # type: ignore[assignment]
         return found
 
 
-def packed(tree: JsonObject) -> Packed:
-    """Pack an object without its managedFields."""
-    return Packed(zlib.compress(_encode(without_managers(tree)), _LEVEL))
+class _Packer:
+    """Packs objects of one kind.  They are much alike, so each is kept as what differs from an earlier one."""
+
+    def __init__(self) -> None:
+        self._model = b""
+
+    def __call__(self, tree: JsonObject) -> Packed:
+        """Without its managedFields; an object that is a quarter longer than the model is the model from then on."""
+        text = _encode(without_managers(tree))
+        if 4 * len(text) > 5 * len(self._model):
+            self._model = text
+        packing = zlib.compressobj(_LEVEL, zdict=self._model)
+        return Packed(packing.compress(text) + packing.flush(), self._model)
+
+
+_pack_device, _pack_node, _pack_lease = _Packer(), _Packer(), _Packer()
 
 
 def _mark(value: JsonValue) -> int:
@@ -53,6 +68,7 @@ class SeenDevice(NamedTuple):
 
     Attributes:
         asked: everything but our own evidence: two versions with the same ask for nothing new.
+        form: the same without the worker's network sample.
         spec: of the spec alone.
         claim: to chassis and Node.
         is_ours: whether it has our finalizer.
@@ -64,6 +80,7 @@ class SeenDevice(NamedTuple):
 
     packed: Packed
     asked: int
+    form: int
     spec: int
     claim: Claim
     is_ours: bool
@@ -85,9 +102,11 @@ def seen_device(tree: JsonObject) -> SeenDevice:
     rest: JsonObject = {key: value for key, value in status.items() if key != "healthObservation"}
     spec = object_at(tree, "spec")
     is_proven = bool(text_at(status, "workerRevision", "readyHeartbeatTime"))
+    form = _mark([own, spec, rest])
     return SeenDevice(
-        packed=packed(tree),
-        asked=_mark([own, spec, rest, object_at(health, "network"), bool(health)]),
+        packed=_pack_device(tree),
+        asked=_mark([form, object_at(health, "network"), bool(health)]),
+        form=form,
         spec=_mark(spec),
         claim=Claim.of(tree),
         is_ours=names.DEVICE_FINALIZER in list_at(metadata, "finalizers"),
@@ -123,7 +142,7 @@ def seen_node(tree: JsonObject) -> SeenNode:
     ]
     beats = {text_at(item, "type"): text_at(item, "lastHeartbeatTime") for item in objects_at(status, "conditions")}
     pulse = _earliest(beats.get("Ready", ""), beats.get(names.MANAGED_WRITER, ""))
-    return SeenNode(packed(tree), _mark(parts), pulse)
+    return SeenNode(_pack_node(tree), _mark(parts), pulse)
 
 
 def _latest(*times: str) -> str:
@@ -140,17 +159,20 @@ def _is_plain(time: str) -> bool:
 
 
 class SeenLease(NamedTuple):
-    """A Lease of a device; `asked` is everything but its renewal."""
+    """A Lease of a device; `asked` is everything but its renewal.
 
-    packed: Packed
+    `packed` is None for the heartbeat of a Node: a fleet renews a thousand of them in a second, and all that matters is that it is there.
+    """
+
+    packed: Packed | None
     asked: int
     device: NamespacedName
     key: str
     purpose: str
 
-    def tree(self) -> JsonObject:
-        """The Lease."""
-        return self.packed.tree()
+    def tree(self) -> JsonObject | None:
+        """The Lease, where it is kept."""
+        return None if self.packed is None else self.packed.tree()
 
 
 def seen_lease(tree: JsonObject) -> SeenLease:
@@ -158,12 +180,13 @@ def seen_lease(tree: JsonObject) -> SeenLease:
     metadata = object_at(tree, "metadata")
     annotations = object_at(metadata, "annotations")
     held: list[JsonValue] = [text_at(tree, "spec", "holderIdentity"), metadata.get("labels"), annotations]
+    purpose = intern(text_at(annotations, names.LEASE_PURPOSE))
     return SeenLease(
-        packed(tree),
+        None if purpose == names.LEASE_NODE_HEARTBEAT else _pack_lease(tree),
         _mark(held),
-        NamespacedName(text_at(annotations, names.DEVICE_NAMESPACE), text_at(annotations, names.DEVICE_NAME)),
+        NamespacedName(intern(text_at(annotations, names.DEVICE_NAMESPACE)), text_at(annotations, names.DEVICE_NAME)),
         text_at(metadata, "labels", names.LEASE_DEVICE),
-        text_at(annotations, names.LEASE_PURPOSE),
+        purpose,
     )
 
 

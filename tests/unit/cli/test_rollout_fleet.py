@@ -8,7 +8,7 @@ from gitops_ctl.cli.rolloutfleet import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.cache import Change, Entry
-from gitops_ctl.rollout.fleetlook import Version
+from gitops_ctl.rollout.fleetlook import Seen, Version
 from gitops_ctl.topology.caches import Caches
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.seen import seen_device, seen_node
@@ -17,7 +17,7 @@ from tests.doubles.apiserver.direct import direct_client
 from tests.support.fleet_objects import device_tree, node_tree
 
 
-def version(device: Any, node: Any) -> Version:
+def seen_of(device: Any, node: Any) -> Seen:
     client = direct_client(ApiServer(), component="manager", clock=SystemClock())
     caches = Caches(client, options=Options())
     key = NamespacedName.of(device)
@@ -25,9 +25,13 @@ def version(device: Any, node: Any) -> Version:
     found = NamespacedName("", node["metadata"]["name"])
     value = Entry("node-uid", node["metadata"]["resourceVersion"], seen_node(node))
     caches.nodes.cache.change(Change("added", found, None, value))
-    ((seen_key, seen),) = ManagedFleet(caches, Options()).seen()
-    assert seen_key == key
+    (seen,) = ManagedFleet(caches, Options()).seen()
+    assert seen.key == key
     return seen
+
+
+def version(device: Any, node: Any) -> Version:
+    return seen_of(device, node).version
 
 
 def beaten(node: Any, at: str) -> Any:
@@ -66,3 +70,14 @@ def test_without_an_observed_heartbeat_every_version_of_the_node_counts(device: 
     del device["status"]["healthObservation"]
     node = beaten(node_tree(device), "2026-02-01T00:00:00Z")
     assert version(device, node) != version(device, beaten(node, "2026-02-01T00:01:00Z"))
+
+
+def test_evidence_leaves_the_form_as_it_is_and_a_label_of_device_or_node_does_not(device: Any) -> None:
+    node = node_tree(device)
+    forms = [seen_of(device, node).form]
+    device["status"]["healthObservation"] |= {"observedAt": "2026-02-02T00:00:00Z", "network": {"sampleSequence": 9}}
+    assert seen_of(device, beaten(node, "2026-02-02T00:00:00Z")).form == forms[0]
+    for tree in (device, node):
+        tree["metadata"]["labels"] = {"moved": "yes"}
+        forms.append(seen_of(device, node).form)
+    assert len(set(forms)) == 3

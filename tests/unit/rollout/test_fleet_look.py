@@ -1,12 +1,14 @@
 """The look over the whole fleet: who is a member, who is badly formed, and that nothing is judged twice."""
 
+import asyncio
+
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.node import node_of
-from gitops_ctl.rollout import fleetlook
+from gitops_ctl.rollout import fleetlook, inventory
 from gitops_ctl.rollout.fleetlook import Ages, FleetMemo, Seen
 from gitops_ctl.rollout.inventory import FleetBook
 from tests.support.rollout_planning import NOW, SITE, changed, device, fleet, node, observed, policy_record, rollout
@@ -120,11 +122,15 @@ class Shelf:
     def __init__(self, trees):
         self.trees = {NamespacedName.of(tree): tree for tree in trees}
         self.versions = dict.fromkeys(self.trees, "1")
+        self.forms = {}
         self.reads = []
         self.usable = True
 
+    def policy(self):
+        return policy_record().policy
+
     def seen(self):
-        return [Seen(key, ("uid", version, "node", "1")) for key, version in self.versions.items()]
+        return [Seen(key, ("uid", version, "node", "1"), self.forms.get(key)) for key, version in self.versions.items()]
 
     def read(self, key):
         self.reads.append(key.name)
@@ -150,4 +156,34 @@ async def test_devices_of_a_plan_are_read_again_only_in_another_version():
     book.forget()
     shelf.reads.clear()
     await book.for_planning(policy, rollout())
-    assert len(shelf.reads) == 6
+    assert len(shelf.reads) == 3, "to plan: the fleet stays judged"
+
+
+async def test_a_large_fleet_is_judged_before_the_first_plan_and_new_evidence_only_for_an_admission(monkeypatch):
+    monkeypatch.setattr(inventory, "AT_ONCE", 2)
+    monkeypatch.setattr(inventory, "STEP", 1)
+    shelf, learned = Shelf(fleet(3)), asyncio.Event()
+    shelf.forms = dict.fromkeys(shelf.trees, 1)
+    book = FleetBook(shelf, clock=SystemClock(), learned=learned.set)
+    for _ in shelf.trees:
+        book.changed()
+    await asyncio.wait_for(learned.wait(), 10)
+    shelf.versions = dict.fromkeys(shelf.trees, "2")
+    assert await book.for_planning(shelf.policy(), rollout()) is not None
+    assert book.look(shelf.policy()) is None, "nothing is admitted by evidence that was not read"
+    await book.close()
+
+
+async def test_a_plan_sees_a_device_that_lost_its_form_and_none_that_is_gone():
+    shelf, key = Shelf(fleet(3)), NamespacedName("prod", "edge-2")
+    shelf.forms = dict.fromkeys(shelf.trees, 1)
+    book = FleetBook(shelf, clock=SystemClock(), learned=lambda: None)
+
+    async def problems():
+        return [one.device for one in (await book.for_planning(shelf.policy(), rollout())).look.problems]
+
+    assert await problems() == []
+    shelf.trees[key], shelf.forms[key] = changed(shelf.trees[key], "spec", "physicalIdentity", to="OTHER"), 2
+    assert await problems() == ["prod/edge-2"]
+    del shelf.versions[key]
+    assert await problems() == []

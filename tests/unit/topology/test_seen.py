@@ -14,6 +14,11 @@ def test_an_object_comes_back_whole_without_its_managers() -> None:
     assert seen_lease(lease()).tree() == lease()
 
 
+def test_an_object_comes_back_whole_after_a_much_longer_one_was_packed() -> None:
+    trees = [device(), device(annotations={"note": "long " * 20_000}), device()]
+    assert [seen.tree() for seen in list(map(seen_device, trees))] == trees
+
+
 def observed(at: str, **members: Any) -> Any:
     return bound(device(resourceVersion=at[-3:]), healthObservation={"observedAt": at, **members})
 
