@@ -22,6 +22,7 @@ from gitops_ctl.local.progress import progress_for
 from tools.bench import steady
 from tools.bench.checking import checking, second_up, starting
 from tools.bench.cold import cold
+from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.figures import Report, table
 from tools.bench.judging import judging
@@ -96,7 +97,9 @@ async def scheduling(report: Report, sizes: Sizes, folder: Path) -> None:
 
 
 async def software(report: Report, sizes: Sizes, folder: Path) -> None:
-    await rollouts(report, folder, share=sizes.share, rounds=sizes.rounds, window_s=sizes.window_s)
+    # At full size as long as it takes for the evidence of each device to be due once.
+    window_s = FRESHNESS_S / 3 if sizes.share == 1 else sizes.window_s
+    await rollouts(report, folder, share=sizes.share, rounds=sizes.rounds, window_s=window_s)
 
 
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {

@@ -7,7 +7,8 @@ from typing import Any
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.fleet import names
 from tests.support.rollout_world import COHORT, FAMILY, document
-from tests.support.topology_devices import POLICY, policy_objects
+from tests.support.topology_devices import APP_ACCOUNT, NETWORK_ACCOUNT, POLICY, policy_objects
+from tools.render_install import chart_objects
 
 Tree = dict[str, Any]
 POLICY_NAME = "gitops-ctl-topology-policy"
@@ -47,6 +48,13 @@ class Site:
         domains = {"domainMaxConcurrentTransfers": {names.REGION: 100}, "domainMaxUnavailable": {names.ZONE: 100}}
         wide = {**limits, **domains, "healthFreshnessSeconds": FRESHNESS_S}
         return policy_objects(SYSTEM_NAMESPACE, name=POLICY_NAME, **{**POLICY, **wide})
+
+    def chart(self) -> list[Tree]:
+        """Rights and admission policies for these namespaces."""
+        accounts = {"appHosting": APP_ACCOUNT, "networkManagement": NETWORK_ACCOUNT}
+        topology = {"enabled": True, "namespaces": self.spaces, "workerAccounts": accounts}
+        values = {"managedTopology": {**topology, "fleetPolicy": POLICY_NAME, "ledger": POLICY["ledgerName"]}}
+        return [tree for tree in chart_objects(values) if tree["kind"] != "Deployment"]
 
     def secret(self, namespace: str) -> Tree:
         metadata = {"name": "login", "namespace": namespace}
@@ -90,7 +98,11 @@ def serial(name: str) -> str:
 
 def collection(tree: Tree) -> str:
     """Where the API server takes an object of that kind."""
-    plural = {"CiscoDevice": "ciscodevices", "IOSXESoftwareRollout": "iosxesoftwarerollouts"}
+    plural = {
+        "CiscoDevice": "ciscodevices",
+        "IOSXESoftwareRollout": "iosxesoftwarerollouts",
+        "ValidatingAdmissionPolicy": "validatingadmissionpolicies",
+    }
     version, namespace = tree["apiVersion"], tree["metadata"].get("namespace", "")
     root = f"/apis/{version}" if "/" in version else f"/api/{version}"
     scope = f"/namespaces/{namespace}" if namespace else ""

@@ -100,7 +100,7 @@ class MemoryWorld:
         await self.start_manager()
         await self._until_ready(self.site.namespaces)
         await self.stop_manager()
-        await self._ask("POST", "/multiply")
+        await self.ask("POST", "/multiply")
         await self._until_ready(self.site.count)
 
     async def stop(self) -> None:
@@ -132,12 +132,12 @@ class MemoryWorld:
 
     async def rest(self, window_s: float) -> Rest:
         """A window at rest."""
-        await self._ask("POST", "/mark")
+        await self.ask("POST", "/mark")
         used = cpu_s(self.manager_pid)
         began = time.monotonic()
         await asyncio.sleep(window_s)
         share = (cpu_s(self.manager_pid) - used) / (time.monotonic() - began) * 100
-        seen = await self._ask("GET", "/seen")
+        seen = await self.ask("GET", "/seen")
         others = {**seen["others"], **({"evidence that was not due": seen["early"]} if seen["early"] else {})}
         pid = self.manager_pid
         return Rest(seen["evidence"] - seen["early"], others, share, rss_mib(pid), rss_mib(pid, peak=True))
@@ -149,12 +149,12 @@ class MemoryWorld:
 
     async def _until_ready(self, count: int) -> None:
         async def are_ready() -> bool:
-            seen = await self._ask("GET", "/seen")
+            seen = await self.ask("GET", "/seen")
             return bool(seen["ready"] >= count)
 
         await until(are_ready, f"{count} devices are ready", poll_s=0.5)
 
-    async def _ask(self, method: str, path: str) -> Tree:
+    async def ask(self, method: str, path: str) -> Tree:
         limit = aiohttp.ClientTimeout(total=_START_S)
         async with aiohttp.ClientSession(timeout=limit) as session, session.request(method, self._asked + path) as said:
             found: Tree = await said.json()
@@ -174,6 +174,7 @@ async def in_memory(report: Report, folder: Path, *, site: Site, window_s: float
         )
         rest_figures(report, await made.rest(window_s), where="(server in memory)", count=site.count, window_s=window_s)
         pid = made.manager_pid
+        report.counts["fleet in memory: what the server saw at rest"] = await made.ask("GET", "/seen")
         report.counts["fleet in memory: threads and descriptors of the manager"] = [threads(pid), descriptors(pid)]
         async with made.client() as client:
             await freezes(report, client, site, pid=pid)
@@ -201,7 +202,7 @@ async def freezes(report: Report, client: KubeClient, site: Site, *, pid: int) -
                 raise RuntimeError(found["status"]["message"])
             return bool(found.get("status", {}).get("frozenPlan"))
 
-        await until(is_frozen, f"{name} is planned", poll_s=0.02)
+        await until(is_frozen, f"{name} is planned", poll_s=0.02, limit_s=60.0)
         took.append(_since(began))
         used.append(cpu_s(pid) - cpu)
         frozen: Any = await client.get(path)
@@ -217,6 +218,7 @@ async def freezes(report: Report, client: KubeClient, site: Site, *, pid: int) -
         ),
         Figure(f"{what}, request to frozen plan, the next one", "s", (took[1],), target=Target(MOST_FREEZE_S)),
         Figure("the same two, CPU of the manager", "s", tuple(used)),
+        Figure("the same, most memory of the manager", "MiB", (rss_mib(pid, peak=True),), target=Target(MOST_MIB)),
     )
 
 

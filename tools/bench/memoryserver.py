@@ -1,15 +1,17 @@
 """The API server in memory as a process of its own, with a fleet in it and stand-ins for its workers: `python -m tools.bench.memoryserver JOB.json`.
 
 It serves plain HTTP on loopback, and beside it what the benchmark asks: `GET /seen` tells counts, `POST /mark` begins to count anew.  The
-stand-ins write into the store itself: heartbeats, Leases of Nodes and reports at the pace of the real workers, at no cost for the manager
+stand-ins write into the store itself: heartbeats, Leases of Nodes, reports and network samples at the pace of the real workers, at no cost for the manager
 but what it sees of them.  `POST /multiply` fills every namespace: what the manager made of its first device is there for each of them then.
 """
 
 import asyncio
+import gc
 import json
 import sys
 import time
 from collections import Counter, deque
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -23,13 +25,15 @@ from gitops_ctl.core.clock import from_rfc3339, to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.health import conditions_hash
-from gitops_ctl.fleet.identity import device_key, mutation_lease_name
+from gitops_ctl.fleet.identity import canonical_identity, device_identity_hash, device_key, mutation_lease_name
 from gitops_ctl.fleet.policy import parse_policy
 from gitops_ctl.fleet.projection import Projection, projected_labels
 from gitops_ctl.fleet.revision import worker_revision
 from gitops_ctl.kube.lease import micro_time
+from gitops_ctl.topology.admission_proof import probes
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer
+from tests.doubles.apiserver.patches import merge_patched
 from tests.doubles.apiserver.request import Answer, Request
 from tests.doubles.apiserver.store import Change, Collection
 from tests.doubles.apiserver.streams import Streams
@@ -41,6 +45,8 @@ Tree = dict[str, Any]
 DEVICES, NODES = ("cisco.vk", "ciscodevices"), ("", "nodes")
 _DEPLOYMENTS, _PODS, _LEASES = ("apps", "deployments"), ("", "pods"), ("coordination.k8s.io", "leases")
 _TOGETHER_S = 0.05
+_PORTS = 48
+_AT_ONCE = 500
 _LONG_AGO = "2026-01-01T00:00:00Z"
 _JOURNAL = "5a0dd3a1-9f0c-4f1e-8f60-0d3ad0f3a6c1"
 
@@ -51,11 +57,12 @@ class Writes:
     Attributes:
         evidence: renewals of evidence; every other write is in `others`, by verb and resource.
         early: renewals that were not due: a third of the limit had not passed, and nothing else had changed.
+        samples: new network samples that were accepted.
         requests: all of them, reads too.
     """
 
     def __init__(self) -> None:
-        self.evidence, self.early = 0, 0
+        self.evidence, self.early, self.samples = 0, 0, 0
         self.others: Counter[str] = Counter()
         self.requests: Counter[str] = Counter()
 
@@ -68,8 +75,11 @@ class Writes:
         if not observed:
             self.others[f"{request.method} {resource}"] += 1
             return
-        self.evidence += 1
-        self.early += not was_due(before, now=now)
+        members = set(json.loads(request.body)["status"]["healthObservation"])
+        self.samples += "acceptedNetwork" in members
+        if members != {"acceptedNetwork"}:
+            self.evidence += 1
+            self.early += not was_due(before, now=now)
 
 
 def evidence_only(request: Request) -> bool:
@@ -85,24 +95,51 @@ def was_due(device: Tree | None, *, now: datetime) -> bool:
 
 
 class CountingServer(ApiServer):
-    """Keeps no audit log, which would grow without end, and counts what the manager writes."""
+    """Keeps no audit log, which would grow without end, and counts what the manager writes.
+
+    It runs no admission policies, and a manager does nothing before it has proven them: `scripted` has the answers of that proof, by
+    method and path.  To keep up with a whole fleet it stores evidence without asking the schema, and selects a list once for all its pages.
+    """
 
     def __post_init__(self) -> None:
         super().__post_init__()
         self.audit = deque(maxlen=0)  # type: ignore[assignment]
         self.written = Writes()
+        self.scripted: dict[tuple[str, str], Answer] = {}
+        self._lists: dict[str, Tree] = {}
 
     def handle(self, request: Request) -> Answer:
+        if (request.method == "GET" or request.dry_run) and (request.method, request.path) in self.scripted:
+            return self.scripted[request.method, request.path]
         if "(manager)" not in request.user_agent:
             return super().handle(request)
         target, _ = self._what(request)
         if target is None:
             return super().handle(request)
         before = self.store.get((target.group, target.plural), (target.namespace, target.name))
-        answer = super().handle(request)
         resource = f"{target.plural}/{target.subresource}" if target.subresource else target.plural
         self.written.add(request, resource, before=before, now=datetime.now(UTC))
-        return answer
+        if "limit" in request.query:
+            return self._page(request)
+        if before is not None and resource == "ciscodevices/status" and evidence_only(request):
+            after = merge_patched(before, json.loads(request.body))
+            if after["metadata"] == before["metadata"]:
+                return Answer(200, self.store.put(DEVICES, (target.namespace, target.name), after))
+        return super().handle(request)
+
+    def _page(self, request: Request) -> Answer:
+        left, limit = self._lists.pop(request.query.get("continue", ""), None), int(request.query["limit"])
+        if left is None:
+            answer = super().handle(replace(request, query={**request.query, "limit": "0"}))
+            if isinstance(answer.body, str) or len(answer.body.get("items", ())) <= limit:
+                return answer
+            left = answer.body
+        token = self.store.new_uid() if len(left["items"]) > limit else ""
+        if token:
+            self._lists[token] = {**left, "items": left["items"][limit:]}
+        return Answer(
+            200, {**left, "metadata": {**left["metadata"], "continue": token}, "items": left["items"][:limit]}
+        )
 
 
 class TogetherStreams(Streams):
@@ -135,22 +172,28 @@ class Planes:
         tick = 0
         while True:
             began = time.monotonic()
-            self.step(tick)
+            await self.step(tick)
             tick += 1
             await asyncio.sleep(max(0.0, 1.0 - (time.monotonic() - began)))
 
-    def step(self, tick: int) -> None:
+    async def step(self, tick: int) -> None:
         now = datetime.now(UTC)
+        at, exactly = to_rfc3339(now), micro_time(now)
         for key, deployment in self._api.store.all(_DEPLOYMENTS):
             if self._api.store.get(_PODS, (key[0], f"{key[1]}-x")) is None:
-                self._start(key, deployment, now=to_rfc3339(now))
-        for number, (key, device) in enumerate(list(self._api.store.objects.get(DEVICES, {}).items())):
-            self._report(key, device, now=to_rfc3339(now))
+                self._start(key, deployment, now=at)
+        for number, key in enumerate(list(self._api.store.objects[DEVICES])):
+            if number % _AT_ONCE == 0:
+                await asyncio.sleep(0)
+            device = self._api.store.objects[DEVICES][key]
+            self._report(key, device, now=at)
             is_new = key[1] not in self._bound
             if is_new or number % HEARTBEAT_S == tick % HEARTBEAT_S:
-                self._beat(key, device, now=to_rfc3339(now))
+                self._beat(key, device, now=at)
             if number % LEASE_S == tick % LEASE_S:
-                self._renew(key[1], now=micro_time(now))
+                self._renew(key[1], now=exactly)
+            if (number - tick) % (FRESHNESS_S // 3) == 0 and is_ready(device):
+                self._sample(key, now=at)
 
     def _start(self, key: tuple[str, str], deployment: Tree, *, now: str) -> None:
         """The Pod of a Deployment, ready."""
@@ -217,11 +260,33 @@ class Planes:
         changed = {**node, "metadata": {**node["metadata"], "annotations": annotations}, "status": status}
         self._api.store.put(NODES, ("", key[1]), changed)
 
+    def _sample(self, key: tuple[str, str], *, now: str) -> None:
+        device = self._api.store.objects[DEVICES][key]
+        change = {"status": {"healthObservation": {"network": sample_of(device, now=now)}}}
+        self._api.store.put(DEVICES, key, merge_patched(device, change))
+
     def _renew(self, name: str, *, now: str) -> None:
         lease = self._api.store.get(_LEASES, ("kube-node-lease", name))
         if lease is not None:
             spec = {**lease["spec"], "holderIdentity": name, "renewTime": now, "leaseDurationSeconds": 40}
             self._api.store.put(_LEASES, ("kube-node-lease", name), {**lease, "spec": spec})
+
+
+def sample_of(device: Tree, *, now: str) -> Tree:
+    """The next network sample of an access switch."""
+    report, health = device["status"]["workerReport"], device["status"]["healthObservation"]
+    ports = range(1, _PORTS + 1)
+    return {
+        **dict.fromkeys(("collectionStartedAt", "collectionEndedAt", "observedAt"), now),
+        "workerPodUID": report["podUID"],
+        "producerRevision": report["observedRevision"],
+        "sampleSequence": health.get("network", {}).get("sampleSequence", 0) + 1,
+        "complete": True,
+        "deviceIdentityHash": device_identity_hash(canonical_identity(device["spec"]["physicalIdentity"])),
+        "interfaces": [
+            {"name": f"GigabitEthernet1/0/{port}", "operUp": True, "headroomPercent": 100 - port} for port in ports
+        ],
+    }
 
 
 class Copies:
@@ -259,10 +324,11 @@ class Copies:
         self._project(device, node)
         health, at = device["status"]["healthObservation"], to_rfc3339(datetime.now(UTC) - timedelta(seconds=age_s))
         health |= {"observedAt": at, "nodeReadyHeartbeatTime": at}
+        health["network"] = health["acceptedNetwork"] = sample_of(device, now=at)
         for seen in health["conditionObservations"]:
             seen["observedAt"] = at
         for condition in node["status"]["conditions"]:
-            condition |= {"lastHeartbeatTime": at, "lastTransitionTime": device["metadata"]["creationTimestamp"]}
+            condition |= {"lastHeartbeatTime": to_rfc3339(datetime.now(UTC)), "lastTransitionTime": _LONG_AGO}
         store.put(DEVICES, (namespace, name), device)
         store.put(NODES, ("", name), node)
         for space, lease, copy in (
@@ -284,10 +350,28 @@ class Copies:
         status["healthObservation"]["deviceConditionsHash"] = conditions_hash(status["phase"], status["conditions"])
 
 
+def _proof_of(site: Site) -> dict[tuple[str, str], Answer]:
+    """What a server with the chart answers to the proof of its admission policies."""
+    whole_cluster = (tree for tree in site.chart() if "namespace" not in tree["metadata"])
+    answers = {("GET", f"{collection(tree)}/{tree['metadata']['name']}"): Answer(200, tree) for tree in whole_cluster}
+    for probe in probes(SYSTEM_NAMESPACE):
+        message = f"ValidatingAdmissionPolicy '{probe.policy}' denied request: {probe.says}"
+        answers["POST", probe.path] = Answer(403, {"kind": "Status", "reason": "Forbidden", "message": message})
+    return answers
+
+
 def filled(site: Site) -> CountingServer:
     """A server with the definitions of the product, the policy, and one device in each namespace."""
-    api = CountingServer(lag=0, window=200_000)
-    install(api, [json.loads(json.dumps(crd_of(kind))) for kind in ALL_KINDS])
+    api = CountingServer(lag=0, window=100_000)
+    api.scripted = _proof_of(site)
+    definitions = {kind.__name__: json.loads(json.dumps(crd_of(kind))) for kind in ALL_KINDS}
+    # Else every event of a device would be walked through in search of defaults.
+    members = definitions[names.DEVICE_KIND]["spec"]["versions"][0]["schema"]["openAPIV3Schema"]["properties"]
+    members["status"]["properties"]["healthObservation"] = {
+        "type": "object",
+        "x-kubernetes-preserve-unknown-fields": True,
+    }
+    install(api, list(definitions.values()))
     trees = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}} for name in site.spaces]
     trees.append({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": SYSTEM_NAMESPACE}})
     trees += [*site.policy(), *map(site.secret, site.spaces)]
@@ -306,6 +390,7 @@ def seen_by(api: CountingServer) -> Tree:
     return {
         "ready": sum(map(is_ready, api.store.objects.get(DEVICES, {}).values())),
         "evidence": written.evidence,
+        "samples": written.samples,
         "early": written.early,
         "others": dict(written.others),
         "requests": dict(written.requests),
@@ -350,4 +435,6 @@ def _tell(place: str, found: Tree) -> None:
 
 
 if __name__ == "__main__":
+    # Trees have no cycles, and a search through millions of them would stop the server for seconds.
+    gc.disable()
     asyncio.run(serve(json.loads(Path(sys.argv[1]).read_bytes())))

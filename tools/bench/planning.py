@@ -180,10 +180,11 @@ class Planner:
             _take(self.caches.devices.cache, NamespacedName.of(tree), tree, seen_device(tree))
 
     def renew(self, paths: Iterable[str]) -> None:
-        """These devices were written again and say the same."""
+        """These devices were changed, in a way that leaves the plan as it is."""
         for path in paths:
             tree = msgspec.json.decode(self.client.texts[path])
             tree["metadata"]["resourceVersion"] = str(int(tree["metadata"]["resourceVersion"]) + 100_000)
+            tree["metadata"].setdefault("annotations", {})["example.net/seen"] = tree["metadata"]["resourceVersion"]
             self._keep(tree)
             self.names.pop()
 

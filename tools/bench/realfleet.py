@@ -16,26 +16,24 @@ from typing import Any
 import aiohttp
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.moment import from_rfc3339
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.product import PRODUCT_MANAGER, put
 from gitops_ctl.local.supervise import Family, ProcessSpec, log_tail
 from tests.support.device_workers import Workers
-from tests.support.topology_devices import APP_ACCOUNT, NETWORK_ACCOUNT, POLICY
-from tools.bench.devices import HEARTBEAT_S, POLICY_NAME, Site, collection, is_ready
+from tools.bench.devices import FRESHNESS_S, HEARTBEAT_S, Site, collection, is_ready
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.fleetrest import MOST_MIB, OPTIONS, Rest, free_address, freezes, rest_figures, until
 from tools.bench.process import cpu_s, descriptors, rss_mib, threads
 from tools.bench.world import MANAGER_AGENT, World
-from tools.render_install import chart_objects
 
 Tree = dict[str, Any]
 _WRITES = ("create", "update", "patch", "delete")
 _BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
-_RULES = ("gitops-ctl-rollout-status", "gitops-ctl-rollout-blocks")
+_RULES = ("rollout-status", "rollout-blocks", "device-nodes", "device-workloads", "device-accounts")
 _WIDTH = 16
 _DUTIES = {"network": "sample", "node": "node"}
-_RIGHTS = ("Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding")
 
 
 class StandIns(Workers):
@@ -68,20 +66,24 @@ class RealFleet:
     async def install(self) -> None:
         """Rights, namespaces, policy, Secrets and devices."""
         client, mapper = self.made.client, Mapper(self.made.client)
-        accounts = {"appHosting": APP_ACCOUNT, "networkManagement": NETWORK_ACCOUNT}
-        topology = {"enabled": True, "namespaces": self.site.spaces, "workerAccounts": accounts}
-        values = {"managedTopology": {**topology, "fleetPolicy": POLICY_NAME, "ledger": POLICY["ledgerName"]}}
         for name in self.site.spaces:
             tree: Tree = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": name}}
             await client.create("/api/v1/namespaces", tree)
-        for wanted in chart_objects(values):
-            if wanted["kind"] in _RIGHTS:
-                await put(client, mapper, wanted=wanted, manager=PRODUCT_MANAGER)
-        # They ask for the token of a worker's Pod, and for a plan from Git: neither stand-ins nor we have that.
-        for name in _RULES:
-            await client.delete(f"{_BINDINGS}/{name}")
-        await self._create((*self.site.policy(), *map(self.site.secret, self.site.spaces)))
+        for wanted in self.site.chart():
+            await put(client, mapper, wanted=wanted, manager=PRODUCT_MANAGER)
+        policy, _ = self.site.policy()
+        await self._create((policy, *map(self.site.secret, self.site.spaces)))
         await self._create(self.site.devices())
+
+    async def let_stand_ins_in(self) -> None:
+        """Once the manager has proven the admission policies, those go that ask for a worker's own token or for a plan from Git."""
+
+        async def has_begun() -> bool:
+            return bool((await self.made.client.list_all("/api/v1/nodes")).items)
+
+        await until(has_begun, "the manager makes Nodes", limit_s=120.0)
+        for name in _RULES:
+            await self.made.client.delete(f"{_BINDINGS}/gitops-ctl-{name}")
 
     async def _create(self, trees: Iterable[Tree]) -> None:
         waiting = iter(trees)
@@ -127,7 +129,7 @@ class RealFleet:
         await until(are_ready, f"{self.site.count} devices are ready", poll_s=1.0)
 
     async def rest(self, window_s: float) -> Rest:
-        """A window at rest, shorter than a third of the limit: evidence of each device is renewed once at most."""
+        """A window at rest."""
         before, pid = observed(await self.devices()), self.made.manager_pid
         self.made.audit.mark()
         used, began = cpu_s(pid), time.monotonic()
@@ -136,7 +138,7 @@ class RealFleet:
         counts = self.made.audit.counts(MANAGER_AGENT)
         after = observed(await self.devices())
         # Devices whose evidence was renewed after the window are too many here by as many as were renewed while we listed.
-        renewed = min(len(renewals(before, after)), counts.get("patch ciscodevices/status", 0))
+        renewed = min(renewals(before, after), counts.get("patch ciscodevices/status", 0))
         others = {name: count for name, count in counts.items() if is_write(name)}
         others["patch ciscodevices/status"] = others.get("patch ciscodevices/status", 0) - renewed
         return Rest(renewed, {n: c for n, c in others.items() if c}, share, rss_mib(pid), rss_mib(pid, peak=True))
@@ -171,9 +173,10 @@ def observed(devices: Iterable[Any]) -> dict[str, str]:
     }
 
 
-def renewals(before: dict[str, str], after: dict[str, str]) -> list[str]:
-    """Devices whose evidence was renewed in between."""
-    return [uid for uid, at in after.items() if before.get(uid) != at]
+def renewals(before: dict[str, str], after: dict[str, str]) -> int:
+    """How many renewals in between can have been due: one for each third of the limit by which evidence has become younger."""
+    gains_s = ((from_rfc3339(at) - from_rfc3339(before[uid])).total_seconds() for uid, at in after.items())
+    return sum(int(gain_s // (FRESHNESS_S / 3)) for gain_s in gains_s)
 
 
 def is_write(name: str) -> bool:
@@ -200,6 +203,7 @@ async def on_real_server(report: Report, made: World, *, site: Site, window_s: f
         await fleet.install()
         began = time.monotonic()
         await made.start_manager(*OPTIONS)
+        await fleet.let_stand_ins_in()
         await fleet.until_ready()
         report.add(Figure(f"{site.count} devices on the real server, taken up", "s", (time.monotonic() - began,)))
         working = asyncio.create_task(fleet.work())
@@ -245,11 +249,11 @@ async def _still(fleet: RealFleet) -> None:
 
 
 async def _workers(report: Report, fleet: RealFleet, family: Family, folder: Path, *, window_s: float) -> None:
-    """Both planes: memory and CPU once each device was looked at twice."""
+    """Both planes: memory and CPU in a window after each device was looked at."""
     count = fleet.site.each
     metrics = await fleet.start_workers(family, folder, log=("--log-level=warning",))
     for plane in PLANES:
-        await _until_looks(metrics[plane], _DUTIES[plane], 2 * count)
+        await _until_looks(metrics[plane], _DUTIES[plane], count)
     used = {plane: cpu_s(family.pids[f"worker-{plane}"]) for plane in PLANES}
     began = time.monotonic()
     await asyncio.sleep(window_s)

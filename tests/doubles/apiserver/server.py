@@ -1,11 +1,11 @@
 """The HTTP side of the double: real sockets on loopback, streams, and the faults of the script."""
 
 import asyncio
-import json
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Any
 
+import msgspec
 from aiohttp import web
 
 from tests.doubles.apiserver import answers
@@ -231,12 +231,12 @@ def _response(answer: Answer) -> web.Response:
     if isinstance(answer.body, str):
         return web.Response(status=answer.code, text=answer.body, headers=answer.headers)
     headers = {"Content-Type": "application/json", **answer.headers}
-    body = json.dumps(answer.body, separators=(",", ":"), ensure_ascii=False).encode()
+    body = msgspec.json.encode(answer.body)
     return web.Response(status=answer.code, body=body, headers=headers)
 
 
 def _line(event: Tree) -> bytes:
-    return json.dumps(event, separators=(",", ":"), ensure_ascii=False).encode() + b"\n"
+    return msgspec.json.encode(event) + b"\n"
 
 
 async def _opened(http: web.Request) -> web.StreamResponse:

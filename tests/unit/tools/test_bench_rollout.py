@@ -7,7 +7,10 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.core.clock import to_rfc3339
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.core.clock import SystemClock, to_rfc3339
+from gitops_ctl.topology.admission_proof import prove_policies
+from tests.doubles.apiserver.direct import direct_client
 from tests.doubles.apiserver.request import Request
 from tools.bench import planning
 from tools.bench.devices import MARK, Site, collection
@@ -64,8 +67,8 @@ def test_passes_and_looks_are_read_from_the_metrics() -> None:
 
 def test_renewed_evidence_is_told_by_its_time() -> None:
     before = observed([observed_ago(100)])
-    assert renewals(before, observed([observed_ago(100)])) == []
-    assert renewals(before, observed([observed_ago(1)])) == ["u"]
+    assert renewals(before, observed([observed_ago(50)])) == 0, "that was not due"
+    assert renewals(before, observed([observed_ago(0)])) == 1
     assert [name for name in ("patch nodes", "get nodes", "update leases", "create events") if is_write(name)] == [
         "patch nodes"
     ]
@@ -105,3 +108,8 @@ def test_a_server_in_memory_begins_with_one_device_in_each_namespace() -> None:
     made = site.rollout()
     headers = {"content-type": "application/json"}
     assert api.handle(Request("POST", collection(made), {}, headers, json.dumps(made).encode())).code == 201
+
+
+async def test_a_manager_gets_its_proof_of_admission_from_the_server_in_memory() -> None:
+    async with direct_client(filled(Site(1, 1)), component="manager", clock=SystemClock()) as client:
+        await prove_policies(client, SYSTEM_NAMESPACE)
