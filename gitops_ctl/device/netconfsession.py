@@ -196,6 +196,8 @@ class PinnedSession(SSHSession):
         endpoint, limits = self.endpoint, self._limits
         try:
             self._socket = socket.create_connection((endpoint.address, endpoint.port), timeout=limits.tcp_s)
+            # SSH sends small packets in a row: the second would wait for a delayed acknowledgement of the first.
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         except OSError as error:
             raise self._unavailable(f"no connection to port {endpoint.port}: {error.strerror or error}") from error
         if self._cut.is_set():

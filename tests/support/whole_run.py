@@ -45,6 +45,7 @@ NOT_BESIDE_EACH_OTHER = {
 }
 """Files that install rules for Nodes on the shared control plane: such rules know no namespace, and would judge the others' Nodes."""
 LONGEST = (
+    "tests/e2e/test_rollout_demo.py",
     *("tests/cluster/test_switch_executor_with_worker.py", "tests/cluster/test_switch_worker_acts.py"),
     *(
         "tests/cluster/test_rbac_process.py",

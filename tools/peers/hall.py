@@ -22,7 +22,7 @@ from tools.peers.gnoi.peer import GnoiSide
 from tools.peers.gnoi.switch import prepared
 from tools.peers.iosxe.state import DeviceFile, new_device
 
-_REBOOT_S = 2.0
+_REBOOT_S = 1.0
 
 
 async def serve(wanted: dict[str, Any], ready: Path) -> None:

@@ -1,5 +1,6 @@
 """A demo with pull requests: its repository is on a real Gitea, and people read and merge what the controller proposes."""
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import partial
 from typing import Final
@@ -15,6 +16,8 @@ from gitops_ctl.local.gitserver import Login
 from gitops_ctl.local.workshop import Person, Workshop
 
 _PROPOSER: Final = "gitops-ctl"
+_COMMENT: Final = re.compile(r"<!--.*?-->\n?")
+"""What the forge does not show of a text."""
 
 
 class ForgeRepository(Repository):
@@ -106,7 +109,7 @@ class ForgeWorld(World):
         status, shown = object_at(proposal, "status"), await self.repository.pull_request(proposal)
         self.show(f"{text_at(status, 'url')}\n{text_at(shown, 'title')}")
         if with_text:
-            self.show(text_at(shown, "body"))
+            self.show(_COMMENT.sub("", text_at(shown, "body")))
         self.workshop.git("fetch", "--quiet", "origin", "main", text_at(status, "branch"))
         difference = self.workshop.git("diff", f"origin/main...{text_at(status, 'headCommit')}")
         self.show(difference)

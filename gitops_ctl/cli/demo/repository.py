@@ -33,6 +33,7 @@ class Team:
         folder: what the Sync applies.
         rights: of the Sync's account.
         watched: rights of the manager, to hear of drift in kinds that are not its own.
+        interval: of the source.
     """
 
     namespace: str
@@ -40,6 +41,7 @@ class Team:
     folder: str
     rights: Sequence[JsonObject]
     watched: Sequence[JsonObject] = ()
+    interval: str = "5s"
 
 
 def may_apply(group: str, *plurals: str, also: Sequence[str] = ()) -> JsonObject:
@@ -73,7 +75,7 @@ class Repository:
             policy_digest=digest_bytes(policy.encode()),
             credentials={"username": reader.user, "password": reader.password},
             ca=workshop.authority.read_text(encoding="ascii"),
-            interval="5s",
+            interval=team.interval,
         )
 
     def copy(self, *folders: str) -> None:

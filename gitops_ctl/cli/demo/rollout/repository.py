@@ -23,6 +23,7 @@ TEAM: Final = Team(
         may_apply("ops.cisco.vk", "iosxesoftwarerollouts", also=("approve", "activate", "control", "recover")),
         may_apply("", "configmaps", also=("topology",)),
     ),
+    interval="60s",
 )
 _IMAGE_BYTES: Final = 4_000_000
 
