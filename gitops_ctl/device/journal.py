@@ -150,7 +150,7 @@ class Journal:
         """Claims of a device that may have been sent and are not settled, the oldest first."""
         found = [
             claim
-            for claim in self._claims.values()
+            for claim in self.claims.values()  # a copy: other threads append meanwhile
             if claim.key.device_uid == device_uid and claim.step is Step.CLAIMED
         ]
         return tuple(sorted(found, key=lambda claim: claim.sequence))

@@ -373,7 +373,8 @@ class CampaignPass:
 
     async def _failed(self, failed: Leaf) -> Passed:
         """The fence comes before anything else of the pass: after a failure nothing is granted, and nothing comes back."""
-        await self._fence_all(Revocation.SIBLING, but=failed.binding.device_uid)
+        # Two persons may have ended a leaf that never got its admission: the fence gives it one that can be settled.
+        await self._fence_all(Revocation.SIBLING, but=failed.binding.device_uid if failed.admission else "")
         found = await self._looked_after()
         ended = failed.recovery.outcome if failed.recovery is not None else failed.phase
         message = (

@@ -23,7 +23,8 @@ from gitops_ctl.rollout.authority import Authority, Block
 from gitops_ctl.rollout.campaignpass import CampaignPass, Passed
 from gitops_ctl.rollout.campaignstate import campaign_state
 from gitops_ctl.rollout.control import judge_control
-from gitops_ctl.rollout.leafplan import leaf_path
+from gitops_ctl.rollout.fence import release_target
+from gitops_ctl.rollout.leafplan import LeafPlan, leaf_path
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerSize, swap
 from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.planning import PLANNING_FAILED, PlanningPorts, plan_rollout
@@ -32,6 +33,7 @@ from gitops_ctl.rollout.progress import Phase, Standing, TargetPhase, standings_
 from gitops_ctl.rollout.refusal import Reason
 
 _ENDED: Final = frozenset({Phase.SUCCEEDED.value, Phase.CANCELLED.value})
+_TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})
 _AT_ONCE_S: Final = 0.0
 _EVENTS: Final = {
     Phase.AWAITING_APPROVAL: "AwaitingApproval",
@@ -137,6 +139,7 @@ class RolloutController:
         if tree is None:
             await self._release_leaves(name.namespace, ending=name.name)
             return None
+        await self._release_late_locks(tree)
         if "deletionTimestamp" in object_at(tree, "metadata"):
             return await self._deleted(tree)
         if ROLLOUT_FINALIZER not in list_at(tree, "metadata", "finalizers"):
@@ -148,6 +151,16 @@ class RolloutController:
         if not object_at(tree, "status", "frozenPlan"):
             return await self._plan(tree)
         return await self._pass(tree)
+
+    async def _release_late_locks(self, tree: JsonObject) -> None:
+        """A manager that lost its Lease in an admission may lock a target that has ended since, and end before it finds that out."""
+        steps, namespace, uid = self._ports.steps, NamespacedName.of(tree).namespace, text_at(tree, "metadata", "uid")
+        for target in (one for one in standings_of(tree).values() if one.phase in _TARGET_ENDED):
+            device = steps.seen_device(NamespacedName(namespace, target.device_name))
+            is_locked = device is not None and device.lock is not None and device.lock.campaign_uid == uid
+            if is_locked and (campaign := campaign_state(tree)) is not None:
+                plan = LeafPlan(campaign, campaign.by_device[target.device_uid], "")
+                await release_target(steps, plan, is_attested=False)
 
     # ---- planning ----
 

@@ -37,7 +37,7 @@ class Ports:
         new_id: 32 lower-case hex characters, new at each call.
         fleet: see `LookAtFleet`.
         secrets: the source Secrets that the campaign names, by name: metadata and the keys `allowed*`, read live.
-        seen_device: a device by the informers, for what is only shown; None when it is gone.
+        seen_device: a device by the informers, for what is only shown or is read again before it counts; None when it is gone.
         ledger_size: of the ledger as it was seen last.
     """
 

@@ -12,6 +12,11 @@ from gitops_ctl.fleet.evidence import Rules
 from gitops_ctl.rollout.campaignstate import CampaignState
 
 _MOST_NAMES = 10
+_UNVERIFIED = (
+    "an install of the standby supervisor by itself, where a switch asks for that",
+    "whether a switch needs the install commit, which is sent unless it shows itself committed",
+)
+"""What an upgrade relies on and the vendor does not document (devices.md, section 15.3)."""
 
 
 def plan_lines(campaign: CampaignState, allowed: Mapping[str, Sequence[str]]) -> Iterator[str]:
@@ -25,6 +30,7 @@ def plan_lines(campaign: CampaignState, allowed: Mapping[str, Sequence[str]]) ->
     yield from _gates(campaign)
     yield from _risk_groups(campaign)
     yield from _networks(allowed)
+    yield f"Unverified on real switches: {'; '.join(_UNVERIFIED)}"
 
 
 def _budgets(campaign: CampaignState) -> Iterator[str]:

@@ -276,8 +276,8 @@ class RolloutRoom:
 
 
 def _devices_of(key: NamespacedName, seen: SeenRollout) -> Iterable[str]:
-    """The targets of a campaign; the whole namespace before they are frozen."""
-    if seen.is_ended:
+    """The targets of a campaign, also after its end, for a lock that comes late; the whole namespace before they are frozen."""
+    if seen.is_ended and not seen.is_planned:
         return ()
     return (f"{key.namespace}/{name}" for name in seen.devices) if seen.is_planned else (key.namespace,)
 

@@ -13,6 +13,7 @@ from gitops_ctl.rollout.admission import admit
 from gitops_ctl.rollout.bindings import renew_binding
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.epochs import may_rearm
+from gitops_ctl.rollout.fence import Revocation
 from gitops_ctl.rollout.grant import grant, renew_authority
 from gitops_ctl.rollout.leafplan import LeafPlan
 from gitops_ctl.rollout.ports import Ports
@@ -79,7 +80,13 @@ class Steps:
             return await self._grant(target, leaf) if self.begins else self._waiting(target, leaf)
         if state == "Granted":
             return await self._running(target, leaf)
+        return await self._revoked(target, leaf)
+
+    async def _revoked(self, target: Target, leaf: Leaf) -> Stepped:
         reason = leaf.admission.revocation_reason if leaf.admission is not None else ""
+        # The tombstone that an admission leaves for a device whose journal is lost.
+        if reason == Revocation.TARGET and (lost := await history_lost(self.ports, leaf.namespace, leaf.device_name)):
+            return self._refused(target, leaf, TargetPhase.BLOCKED, lost.check, lost)
         # What comes back waits for its turn like a target without a leaf: for canaries, their pause and soaks.
         waits = may_rearm(leaf, epoch=self.campaign.effective.number)
         return Stepped(self._standing(target, leaf, TargetPhase.WAITING if waits else TargetPhase.BLOCKED, reason))
@@ -140,6 +147,8 @@ class Steps:
         """Look after a leaf of a cancelled campaign that had claimed something; its soak counts like any other."""
         await renew_binding(self.ports, leaf)
         if not leaf.is_terminal:
+            if not leaf.claims and (lost := await history_lost(self.ports, leaf.namespace, leaf.device_name)):
+                return self._refused(target, leaf, TargetPhase.CANCELLING, lost.check, lost)
             word = "AcceptedMutationConverging" if leaf.claims else "CancelledBeforeMutation"
             return Stepped(self._standing(target, leaf, TargetPhase.CANCELLING, word))
         found = await self._settle(target, leaf)

@@ -64,6 +64,11 @@ async def denial(work: Work, stage: str) -> Denial | None:
     return await _first(work, stage, (*_EARLY, _quiescent))
 
 
+async def expired(work: Work, stage: str) -> Denial | None:
+    """What time alone has ended since `denial` began: a slow device may take minutes to answer all of that."""
+    return await _first(work, stage, (_window, _authority))
+
+
 async def commit_denial(work: Work) -> Denial | None:
     """Why the install commit may not be sent now, as `denial`: it belongs to an accepted claim, which may go on without new ones."""
     await _refresh(work)

@@ -33,6 +33,11 @@ def rollback_deadline(leaf: Leaf) -> datetime | None:
     return _after(leaf, "rollbackStartTime", reboot_s(leaf))
 
 
+def last_deadline(leaf: Leaf) -> datetime | None:
+    """That of the furthest claim."""
+    return rollback_deadline(leaf) or activation_deadline(leaf) or install_deadline(leaf)
+
+
 def is_over(deadline: datetime | None, now: datetime) -> bool:
     """Whether a deadline that has begun has passed."""
     return deadline is not None and now >= deadline

@@ -10,7 +10,7 @@ from enum import StrEnum
 from gitops_ctl.core.jsonvalue import bool_at, text_at
 from gitops_ctl.device.worker.leafstatus import last_stage
 from gitops_ctl.fleet.gate import VERIFIED_BY_HAND, Gate
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import STAGES, Leaf
 
 PREPARE_ONLY = "PrepareOnly"
 NO_REBOOT = "NoReboot"
@@ -89,7 +89,9 @@ def next_step(leaf: Leaf, gate: Gate, *, unsent: bool = False) -> Next:
     if leaf.is_terminal or leaf.is_given_up:
         return _ended(leaf)
     if not gate.may_progress:
-        return Next(Step.WAIT)
+        # Only the journal puts claims into a leaf that was given back: a restored cluster cancelled it as one without any.
+        is_forgotten = leaf.is_given_back and leaf.has_unresolved_claim and leaf.recovery is None
+        return Next(Step.GIVE_UP, reason="CampaignCancelled") if is_forgotten else Next(Step.WAIT)
     stage = last_stage(leaf)
     is_open = bool(stage) and not bool_at(leaf.status, _RECORDED.get(stage, ""))
     if is_open and not unsent:
@@ -129,20 +131,17 @@ def _without_claim(leaf: Leaf) -> Next:
 
 
 def next_claim(leaf: Leaf) -> str:
-    """The stage after those whose outcome is recorded; empty when a preparation has all of its own."""
+    """The stage after the furthest one that is claimed; empty when a preparation has all of its own.
+
+    A claim proves the stages before it, also where a restored cluster has lost their outcomes.
+    """
     individual = bool_at(leaf.status, "individualSupervisorInstall")
-    if not leaf.is_preinstalled:
-        if not _is_recorded(leaf, "PrimaryInstall"):
-            return "PrimaryInstall"
-        if individual and not _is_recorded(leaf, "StandbyInstall"):
-            return "StandbyInstall"
-        if leaf.strategy == PREPARE_ONLY:
-            return ""
-    if individual and not _is_recorded(leaf, "StandbyActivation"):
-        return "StandbyActivation"
-    return "PrimaryActivation"
-
-
-def _is_recorded(leaf: Leaf, stage: str) -> bool:
-    """Whether the outcome of a claim stands in the leaf; the word alone, without the claim, is nobody's outcome."""
-    return leaf.claim(stage) is not None and bool_at(leaf.status, _RECORDED[stage])
+    installs, activates = not leaf.is_preinstalled, leaf.is_preinstalled or leaf.strategy != PREPARE_ONLY
+    needed = {
+        "PrimaryInstall": installs,
+        "StandbyInstall": installs and individual,
+        "StandbyActivation": activates and individual,
+        "PrimaryActivation": activates,
+    }
+    later = STAGES[STAGES.index(last) + 1 :] if (last := last_stage(leaf)) else STAGES
+    return next((stage for stage in later if needed.get(stage)), "")

@@ -11,6 +11,7 @@ from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.clock import to_rfc3339
+from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import Conflict
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.device.worker.place import Equipment, Place
@@ -67,8 +68,27 @@ async def let_go(equipment: Equipment, place: Place, leaf: Leaf) -> None:
         GitopsError: the Lease cannot be read or written.
     """
     lease = await _lease_of(equipment, place)
-    if lease is None or text_at(lease, "spec", "holderIdentity") != holder_of(leaf):
+    if lease is not None and text_at(lease, "spec", "holderIdentity") == holder_of(leaf):
+        await _release(equipment, lease)
+
+
+async def let_go_of_forgotten(equipment: Equipment, place: Place) -> None:
+    """Give the Lease back when its leaf is gone, or the Node would stay guarded.  Nothing is read while the manager finds nothing wrong.
+
+    Raises:
+        GitopsError: as of `let_go`.
+    """
+    device = place.device
+    if device is None or device.lock is not None or device.retired is not None or equipment.read_only:
         return
+    if is_true(device.status, names.MAINTENANCE_READY):
+        return
+    lease = await _lease_of(equipment, place)
+    if lease is not None and await _is_forgotten(equipment, lease, text_at(lease, "spec", "holderIdentity")):
+        await _release(equipment, lease)
+
+
+async def _release(equipment: Equipment, lease: JsonObject) -> None:
     request: dict[str, JsonValue] = {f"{names.MAINTENANCE}{member}": None for member in names.MAINTENANCE_MEMBERS}
     spec: JsonObject = {"holderIdentity": None, "acquireTime": None, "renewTime": None}
     await _write(equipment, lease, annotations=request, spec=spec)

@@ -79,7 +79,7 @@ class NodeUnit:
             # Times are whole seconds, and a heartbeat of the second in which the upgrade ended proves nothing.
             await clock.sleep(1 - clock.wall().microsecond / 1e6)
         device = self.place.device
-        if device is None or device.deleting:
+        if device is None or device.deleting or device.retired is not None:
             self._bound = ""
             return None
         path = f"/api/v1/nodes/{device.node_name}"

@@ -149,9 +149,9 @@ class Reporter:
     async def _look(self) -> bool:
         material, name = self._place.material, str(self._place.key)
         endpoint, device = usable(material, subject=name), self._place.device
-        declared = canonical_identity(device.physical_identity) if device is not None else ""
-        if material is None or material.target is None:
+        if material is None or material.target is None or device is None or device.retired is not None:
             return False
+        declared = canonical_identity(device.physical_identity)
         async with self._place.turn:
             async with self._equipment.netconf.session(endpoint) as session:
                 require_chassis(await reads.serial(session), expected=declared, subject=name)
@@ -162,5 +162,5 @@ class Reporter:
 
 
 def _is_open(leaf: Leaf) -> bool:
-    """Whether an upgrade has no resolved outcome, or was not settled by the manager."""
-    return not leaf.is_outcome_resolved or leaf.has_unresolved_claim
+    """Whether something may still come of an upgrade.  One that was stopped before its first claim counts by the lock of its device."""
+    return not (leaf.is_outcome_resolved or leaf.is_given_up)

@@ -19,7 +19,7 @@ from gitops_ctl.device.reads import install_state
 from gitops_ctl.device.spool import Image
 from gitops_ctl.device.worker import leafstatus
 from gitops_ctl.device.worker.beside import GateClosed, OutOfTime, answering, while_allowed
-from gitops_ctl.device.worker.claims import Denial, claim, claim_commit, commit_denial, denial, early_denial
+from gitops_ctl.device.worker.claims import Denial, claim, claim_commit, commit_denial, denial, early_denial, expired
 from gitops_ctl.device.worker.deadlines import (
     activation_deadline,
     install_deadline,
@@ -83,12 +83,14 @@ async def _require(work: Work, stage: str) -> None:
         raise _NotSent(found)
 
 
-async def _require_version(work: Work, session: SoftwareSession, stage: str) -> None:
-    """That the device runs what it ran when that was judged, else _NotSent."""
+async def _require_unchanged(work: Work, session: SoftwareSession, stage: str) -> None:
+    """That the device runs what it ran when that was judged, and nothing has expired meanwhile, else _NotSent."""
     member = "runningVersion" if stage == "RollbackActivation" else "previousVersion"
     expected, seen = text_at(work.leaf.status, member), await session.verify()
     if seen.version != expected:
         raise _NotSent(Denial("DeviceNotQuiescent", f"the device runs {seen.version}, not {expected}"))
+    if (found := await expired(work, stage)) is not None:
+        raise _NotSent(found)
 
 
 def _too_late(work: Work, stage: str) -> tuple[str, str] | None:
@@ -115,7 +117,7 @@ async def _install(work: Work, stage: str) -> None:
             image = await _image(work, stack)
             session = await stack.enter_async_context(gnoi_of(work.ports, work.access))
             await _require(work, stage)
-            await _require_version(work, session, stage)
+            await _require_unchanged(work, session, stage)
             claimed = True
             work.leaf = await claim(work, stage)
             outcome = await _streamed(work, session, image, stage)
@@ -215,7 +217,7 @@ async def _activate(work: Work, stage: str) -> None:
         async with gnoi_of(work.ports, work.access) as session:
             await _require(work, stage)
             async with work.access.turn:
-                await _require_version(work, session, stage)
+                await _require_unchanged(work, session, stage)
                 claimed = True
                 work.leaf = await claim(work, stage)
                 try:

@@ -10,6 +10,7 @@ from gitops_ctl.core.jsonvalue import JsonValue, text_at
 from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.worker import leafstatus
 from gitops_ctl.device.worker.claims import is_unsent
+from gitops_ctl.device.worker.deadlines import is_over, last_deadline
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, INSTALL_STAGES, last_stage
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import Look, look
@@ -62,7 +63,15 @@ async def settle_standby(work: Work) -> float:
     judgement = judge_standby(work.leaf, seen, now=work.now, still_s=work.ports.still_s)
     if not isinstance(judgement, Proven):
         return await _ended_or_waiting(work, seen, judgement, phase="AwaitingReachability")
-    return await _write(work, {"standbySupervisorActivated": True, "message": judgement.message})
+    assert seen.verified is not None
+    shown: dict[str, JsonValue] = {
+        "individualSupervisorInstall": True,
+        "previousVersion": seen.running,
+        "validatedVersion": seen.verified.standby.version,
+    }
+    # The next activation rests on these; a restored cluster may have lost them.
+    lost = {name: value for name, value in shown.items() if not work.leaf.status.get(name)}
+    return await _write(work, {**lost, "standbySupervisorActivated": True, "message": judgement.message})
 
 
 async def settle_activation(work: Work) -> tuple[float, Judgement]:
@@ -103,17 +112,21 @@ async def look_on(work: Work) -> float:
 
 
 async def give_up(work: Work, reason: str, message: str = "") -> float:
-    """End a leaf that may make no further claim, as soon as nothing goes on on its device."""
+    """End a leaf that may make no further claim, as soon as nothing goes on on its device.
+
+    A device that is not at rest by the deadline, such as one whose supervisors run two versions, ends it without proof.
+    """
     said = message or "no further claim may be made"
     if not work.leaf.claims:
         return await _write(work, leafstatus.ended(work.leaf, "Failed", now=work.now, reason=reason, message=said))
     seen = await _looked(work)
     is_acting = last_stage(work.leaf) in ACTIVATIONS and not is_unsent(work, work.leaf, last_stage(work.leaf))
     judgement = judge_rest(seen, still_s=work.ports.still_s if is_acting else 0.0)
-    if isinstance(judgement, Wait):
-        return await waiting(work, reason, f"{said}; {judgement.why}")
-    told = f"{said}; {judgement.message}"
-    end = leafstatus.ended(work.leaf, "Failed", now=work.now, reason=reason, message=told, settled=True)
+    is_proven = isinstance(judgement, Proven)
+    told = f"{said}; {judgement.why if isinstance(judgement, Wait) else judgement.message}"
+    if not is_proven and not (seen.unrest and is_over(last_deadline(work.leaf), work.now)):
+        return await waiting(work, reason, told)
+    end = leafstatus.ended(work.leaf, "Failed", now=work.now, reason=reason, message=told, settled=is_proven)
     return await _write(work, _sight(work, seen) | end)
 
 

@@ -1,11 +1,13 @@
-"""One device of the network plane: its report, its samples and its preflights, each in a task of its own (rollouts.md, section 17.1)."""
+"""One device of the network plane: its report, samples, preflights and Lease, each in a task of its own (rollouts.md, section 17.1)."""
 
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from gitops_ctl.device.worker.campaigns import Evidence, Order
 from gitops_ctl.device.worker.images import Images
+from gitops_ctl.device.worker.maintenance import let_go_of_forgotten
 from gitops_ctl.device.worker.pace import Duty
 from gitops_ctl.device.worker.place import Equipment, Place
 from gitops_ctl.device.worker.preflight import Campaigns, Preflights
@@ -38,7 +40,8 @@ class DeviceUnit:
         preflights = Preflights(
             equipment, place, images=images, wanted=Campaigns(known.orders, known.ended, known.absent)
         )
-        turns = (("report", reporter.turn), ("sample", sampler.turn), ("preflight", preflights.turn))
+        lease = partial(let_go_of_forgotten, equipment, place)
+        turns = (("report", reporter.turn), ("sample", sampler.turn), ("preflight", preflights.turn), ("lease", lease))
         retry_s = equipment.intervals.worker_poll_s
         self._duties = tuple(
             Duty(name, turn, clock=equipment.clock, retry_s=retry_s, told=str(place.key)) for name, turn in turns
@@ -64,7 +67,7 @@ class DeviceUnit:
         """The CiscoDevice was changed, by us or somebody else."""
         device = self.place.device
         material = self.place.material
-        report, sample, preflight = self._duties
+        report, sample, preflight, lease = self._duties
         if device is None:
             return
         revision = device.network_worker_revision
@@ -75,6 +78,7 @@ class DeviceUnit:
             preflight.ask()
         self._wanted = wanted
         sample.ask()
+        lease.ask()
 
     def campaigns_changed(self) -> None:
         """A rollout or a leaf was changed."""

@@ -207,6 +207,23 @@ def test_a_lease_that_somebody_else_holds_is_left_alone(tmp_path: Path) -> None:
     in_planes(tmp_path, story)
 
 
+def test_the_lease_of_an_upgrade_that_went_before_its_worker_saw_the_end_is_let_go(tmp_path: Path) -> None:
+    async def story(planes: Planes) -> None:
+        await planes.switch()
+        await planes.node()
+        await planes.network()
+        await planes.world.ready()
+        await maintenance.ask(planes.equipment, the_place(planes), await an_open_leaf(planes))
+        await planes.world.clock.sleep(30)
+        assert (await planes.world.get(LEASE))["spec"]["holderIdentity"]
+        await planes.world.admin.delete(f"{LEAVES}/leaf-1")
+        await planes.world.clock.sleep(60)
+        assert await planes.world.condition(names.MAINTENANCE_READY) == "True/Idle"
+        assert "holderIdentity" not in (await planes.world.get(LEASE))["spec"]
+
+    in_planes(tmp_path, story)
+
+
 def test_a_lost_journal_is_told_under_its_old_id_while_an_upgrade_is_open(tmp_path: Path) -> None:
     async def story(planes: Planes) -> None:
         await a_worker_that_ended_in_an_upgrade(planes)
@@ -257,6 +274,41 @@ def test_a_new_journal_begins_only_once_the_device_was_seen_quiet(tmp_path: Path
         with switch.change() as state:
             state["operation"] = None
         await planes.world.until(lambda: _journal_is(planes, OTHER_JOURNAL, "Ready"), what="a new one begins")
+
+    in_planes(tmp_path, story)
+
+
+@pytest.mark.parametrize(
+    "admission", [{"state": "Settled"}, {"state": "Revoked", "revocationReason": "CampaignTargetFailed"}], ids=str
+)
+def test_an_upgrade_that_never_began_keeps_no_new_journal_from_its_device(tmp_path: Path, admission: Any) -> None:
+    async def story(planes: Planes) -> None:
+        await a_worker_that_ended_in_an_upgrade(planes)
+        stopped = {"status": {"managerAdmission": admission}}
+        await planes.world.admin.patch_merge(f"{LEAVES}/leaf-1", stopped, subresource="status")
+        planes.folder = tmp_path / "another-volume"
+        await planes.network(journal_id=OTHER_JOURNAL)
+        await planes.world.until(lambda: _journal_is(planes, OTHER_JOURNAL, "Ready"), what="a new one begins")
+
+    in_planes(tmp_path, story)
+
+
+@pytest.mark.parametrize("plane", ["node", "network"])
+def test_no_plane_logs_in_to_a_retired_device(tmp_path: Path, plane: str) -> None:
+    async def story(planes: Planes) -> None:
+        await planes.switch()
+        await planes.node()
+        await planes.network()
+        await planes.world.ready()
+        await planes.stop()
+        retired = {"rolloutName": "spring", "rolloutUID": JOURNAL_ID, "leafUID": JOURNAL_ID, "commit": "c0ffee"}
+        status: Any = {"retired": {**retired, "persons": ["ada", "grace"], "at": "2026-02-01T00:00:00Z"}}
+        await planes.world.admin.patch_merge(f"{DEVICES}/access-1", {"status": status}, subresource="status")
+        sessions: Any = Hanging(planes.netconf, "access-1")
+        planes.netconf, planes.folder = sessions, tmp_path / "another-volume"
+        await (planes.node() if plane == "node" else planes.network(journal_id=OTHER_JOURNAL))
+        await planes.world.clock.sleep(120)
+        assert not sessions.hung
 
     in_planes(tmp_path, story)
 

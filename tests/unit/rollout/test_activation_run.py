@@ -269,7 +269,7 @@ async def test_prepared_devices_are_activated_one_after_the_other() -> None:
     await world.finish()
     world.laws.at_the_end()
     assert world.status["phase"] == "Succeeded"
-    assert {switch.read()["running"] for switch in world.equipment.switches.values()} == {"17.18.03.0.5496"}
+    assert {switch.read()["running"] for switch in world.switches.values()} == {"17.18.03.0.5496"}
     assert all("-activate-" in one["leafName"] for one in world.status["targets"])
 
 
@@ -281,5 +281,5 @@ async def test_a_cancelled_preparation_is_given_up_leaf_by_leaf_and_nothing_is_d
     await world.finish()
     world.laws.at_the_end()
     assert (world.status["phase"], world.status["message"]) == ("Cancelled", "every receipt was given up")
-    for switch in world.equipment.switches.values():
+    for switch in world.switches.values():
         assert [one["version"] for one in switch.read()["packages"]][-1] == "17.18.03.0.5496"

@@ -13,6 +13,7 @@ from tests.support.admission_world import DEVICES, LEAVES, AdmissionWorld
 from tests.support.rollout_campaign import Campaign
 from tests.support.rollout_planning import NAMESPACE, rollout
 from tests.support.rollout_simulation import RolloutWorld
+from tests.support.rollout_worker import NEW
 
 
 def leaves(world: AdmissionWorld) -> tuple[Leaf, ...]:
@@ -90,7 +91,7 @@ async def test_D04_taking_an_older_campaign_back_leaves_the_newer_one_its_device
 
 
 async def test_an_activation_that_failed_and_is_settled_frees_its_device() -> None:
-    world = RolloutWorld(1, strategy="PrepareOnly", decides=True, boots=False)
+    world = RolloutWorld(1, strategy="PrepareOnly", decides=True).set_switch("edge-1", failing=[NEW])
     await world.finish()
     assert {leaf.phase for leaf in leaves(world)} == {"Prepared", "RolledBack"}
     await assert_free(world, "edge-1")
@@ -99,7 +100,7 @@ async def test_an_activation_that_failed_and_is_settled_frees_its_device() -> No
 async def test_a_campaign_that_has_activated_stays_a_success_under_a_later_policy() -> None:
     world = await prepared()
     await world.finish()
-    world.persons.drop_policy()
+    await world.persons.drop_policy()
     for _ in range(6):
         await world.take_turn()
     assert world.status["phase"] == "Succeeded"

@@ -125,6 +125,13 @@ def test_the_window_and_the_rollback_are_told_also_when_there_is_none() -> None:
     assert "Rollback: off;" in text
 
 
+def test_what_the_plan_relies_on_and_no_real_switch_has_shown_is_told() -> None:
+    told = "Unverified on real switches: "
+    (line,) = (line for line in text_of(campaign()).splitlines() if line.startswith(told))
+    assert "install of the standby supervisor" in line
+    assert "install commit" in line
+
+
 def test_the_network_gate_is_told_with_what_it_asks_for() -> None:
     assert "Network gate: off" in text_of(campaign())
     gate = {

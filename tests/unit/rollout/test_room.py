@@ -55,6 +55,24 @@ def test_a_rollout_from_git_is_planned_approved_and_carried_out() -> None:
     in_rollout_world(story)
 
 
+def test_a_lock_that_a_former_manager_takes_after_the_end_is_given_back() -> None:
+    async def story(world: RolloutWorld) -> None:
+        await world.start()
+        await world.fleet("access-1")
+        await world.request()
+        await world.reaches("AwaitingApproval")
+        await world.approve()
+        await world.reaches("Succeeded")
+        await world.clock.sleep(60)
+        taken = next(json.loads(call.body) for call in world.writes if call.body and b"acquisitionID" in call.body)
+        late = {"topologyLock": {**taken["status"]["topologyLock"], "acquisitionID": "f" * 32}}
+        await world.admin.patch_merge(f"{DEVICES}/access-1", {"status": late}, subresource="status")
+        await world.clock.sleep(30)
+        assert "topologyLock" not in (await world.seen())["status"]
+
+    in_rollout_world(story)
+
+
 def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
     async def story(world: RolloutWorld) -> None:
         await world.start()

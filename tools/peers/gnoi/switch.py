@@ -14,6 +14,7 @@ SETTINGS: dict[str, Any] = {
     "copies": True,  # one supervisor takes a package from the other, where installs are individual
     "standbyVersions": [],  # installed on the standby, where installs are individual
     "failing": [],  # versions that do not boot
+    "bootsInstead": {},  # the version that comes up in the place of one that was activated
     "bootFails": "message",  # and whether the switch says so after it came back with the old one: message, silent
     "rebootS": 0.2,
     "ignoreNoReboot": False,
@@ -191,6 +192,9 @@ def next_due(device: dict[str, Any]) -> float:
 def _come_up(device: dict[str, Any], into: str, *, now: float) -> None:
     gnoi, before = device["gnoi"], device["running"]
     standby = [supervisor["running"] for supervisor in device["supervisors"][1:]]
+    if into in gnoi["bootsInstead"]:
+        into = gnoi["bootsInstead"][into]
+        device["packages"].append({"version": into, "state": "added", "file": "", "addedAt": 0})
     if into in gnoi["failing"]:
         state.boot(device, before, now=now)
         device["failMessage"] = f"{into} did not boot" if gnoi["bootFails"] == "message" else ""

@@ -120,7 +120,9 @@ def _packages(device: dict[str, Any], number: int) -> list[tuple[str, str, str]]
         return [(each["version"], _version_state(device, each), each["file"]) for each in device["packages"]]
     running, coming = (device["supervisors"][number][name] for name in ("running", "next"))
     kept = "provisioned-committed" if running == device["committed"] else "provisioned-uncommitted"
-    states = dict.fromkeys(gnoi["standbyVersions"], "installed") | {coming: "in-progress"} | {running: kept}
+    left = {each["version"] for each in device["packages"] if each["state"] == "inactive"}
+    states = {version: "present" if version in left else "installed" for version in gnoi["standbyVersions"]}
+    states |= {coming: "in-progress"} | {running: kept}
     return [(version, state, f"stby-flash:cat9k_iosxe.{version}.SPA.bin") for version, state in states.items()]
 
 

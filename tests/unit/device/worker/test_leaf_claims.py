@@ -123,6 +123,19 @@ async def test_a_window_that_closed_ends_the_leaf_without_a_further_claim(tmp_pa
     world.journal.close()
 
 
+async def test_a_window_that_closes_while_a_slow_switch_is_looked_at_lets_no_reload_begin(build):
+    world = build(plan={"maintenanceWindow": {"notBefore": ago(60), "notAfter": ago(-40)}})
+    await world.grant()
+
+    async def slowly(method, when):
+        if (method, when) == ("Verify", "after") and world.mutations():
+            world.clock.now_s += 25
+
+    world.on_call = slowly
+    await world.run()
+    assert (world.status.get("failureReason"), world.mutations()) == ("MaintenanceWindowClosed", ["Install"])
+
+
 async def test_a_window_that_is_not_open_is_waited_for(tmp_path):
     world = LeafWorld(tmp_path, plan={"maintenanceWindow": {"notBefore": ago(-3600), "notAfter": ago(-36000)}})
     await world.grant()
