@@ -18,7 +18,7 @@ help:
 	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
 	@echo 'make test          all tests in everyday size; builds the real components once, beside the fast tests'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
-	@echo 'make sim           simulations with a sample of faults; make soak has one at every I/O point'
+	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
 	@echo 'make faults        tests of docs/what-can-go-wrong.md and of the promises; lists the ids without one'
 	@echo 'make bench         side-by-side measurements, as a table and as JSON'
 	@echo 'make soak          full sizes of what test scales down'
@@ -51,8 +51,9 @@ check: .venv/.synced
 	@$(BIN)/python -m tools.check_rooms
 	@$(BIN)/python -m gitops_ctl.api.generate --check
 
+# ONLY is an expression of pytest -k, such as 'rollout and no_boot'.  Simulations wait for nothing: one worker for each core.
 sim: .venv/.synced
-	@$(PYTEST) $(SPREAD) -m 'simulation and not soak'
+	@$(PYTEST) -n auto --dist worksteal -m simulation -k '$(ONLY)'
 
 faults: .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(BIN)/python -m tools.faults

@@ -67,6 +67,7 @@ nav:
       - explanation/kube-proxy-switch.md
       - explanation/topology-scheduling.md
       - explanation/reservations.md
+      - explanation/rollout-simulation.md
       - what-can-go-wrong.md
       - performance.md
   - Reference:

@@ -33,7 +33,9 @@ def catalogue(page: str, done: Mapping[str, list[str] | list[int]]) -> Catalogue
     """The ids of the page and of the promises."""
     faults = tuple(dict.fromkeys(_ROW.findall(page)))
     promises = tuple(f"promise {number}" for number in range(1, 11))
-    due = {fault for fault in faults if fault[0] in done["families"]} | {f"promise {n}" for n in done["promises"]}
+    due = {fault for fault in faults if {fault[0], fault} & set(done["families"])} | {
+        f"promise {n}" for n in done["promises"]
+    }
     return Catalogue((*faults, *promises), frozenset(due))
 
 

@@ -1,6 +1,6 @@
 """One repository for all simulations of a worker, and the number of runs at the end."""
 
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable
 
 import pytest
@@ -10,7 +10,7 @@ from tests.support.simulation_explorer import Explorer
 from tests.support.simulation_git import Book
 from tests.support.simulation_stories import Story, make_book
 
-RUNS = "simulated runs"
+RUNS, JOINED = "simulated runs", "joined runs"
 
 
 @pytest.fixture(scope="session")
@@ -40,12 +40,16 @@ def _silent_logs() -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
-    """How many runs there were, over all workers."""
-    runs: Counter[str] = Counter()
-    for report in [item for found in terminalreporter.stats.values() for item in found]:
-        for name, value in getattr(report, "user_properties", ()) if getattr(report, "when", "") == "call" else ():
-            for kind, count in value.items() if name == RUNS else ():
-                runs["two faults" if " and " in kind else kind] += count
-    if runs:
-        parts = ", ".join(f"{count} with {kind}" for kind, count in sorted(runs.items()))
-        terminalreporter.write_line(f"simulated runs: {sum(runs.values())} ({parts})")
+    """How many runs there were in each file, over all workers."""
+    runs: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    joined: Counter[str] = Counter()
+    reports = [item for found in terminalreporter.stats.values() for item in found]
+    for report in (one for one in reports if getattr(one, "when", "") == "teardown"):
+        file, told = report.nodeid.partition("::")[0], dict(report.user_properties)
+        joined[file] += told.get(JOINED, 0)
+        for kind, count in told.get(RUNS, {}).items():
+            runs[file]["two faults" if " and " in kind else kind] += count
+    for file, found in sorted(runs.items()):
+        parts = ", ".join(f"{count} with {kind}" for kind, count in sorted(found.items()))
+        shared = f"; {joined[file]} came into a state of an earlier run and share its end" if joined[file] else ""
+        terminalreporter.write_line(f"{RUNS} of {file}: {found.total()} ({parts}){shared}")

@@ -1,131 +1,201 @@
 """A fault, or something that a person does, at every I/O point of a software rollout in turn (rollouts.md, sections 13.9 and 23.2).
 
-After every write (tests/support/rollout_laws.py): no device gets a changing call twice or unclaimed, no grant without its reservation, budgets
-hold, nothing is claimed once a campaign is stopped; and every run ends settled, or says what it waits for.
+All along (tests/support/rollout_laws.py): no switch gets a mutation twice or unclaimed, no grant without its reservation, budgets hold,
+nothing is claimed once a campaign is stopped.  Every run ends settled or says what it waits for, and what waits for two persons ends by them.
 """
 
 import os
-from collections.abc import Callable
-from typing import Any
+import random
+from collections.abc import Callable, Iterator
+from functools import lru_cache, partial
+from unittest import mock
 
 import pytest
 
-from tests.simulation.conftest import RUNS
-from tests.support.rollout_stories import ACTIONS, FAULTS, STORIES, Restore, Search, Story
+from gitops_ctl.device.journal import Journal
+from gitops_ctl.device.worker import lifecycle
+from gitops_ctl.fleet import gate
+from tests.simulation.conftest import JOINED, RUNS
+from tests.support.rollout_faults import AT_ONCE, FAULTS, At, Event
+from tests.support.rollout_laws import LawBroken
+from tests.support.rollout_persons import ACTIONS
+from tests.support.rollout_search import Restore, Search
+from tests.support.rollout_stories import STORIES, Story
 
-pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
 
 SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
+_STOPPED = ("delay", "second manager", "former manager")
 GROUPS = {
-    "crash, lost reply, conflict": ("crash after", "lost reply", "conflict", "crash", "killed in the stream"),
-    "one request fails": ("away",),
-    "the server is away for minutes": ("outage",),
-    "a request is late": ("others",),
-    "two managers": ("twin",),
+    "faults": tuple(kind for kind in FAULTS if kind not in _STOPPED),
+    "delays": _STOPPED,
+    "control": tuple(name + when for name in ACTIONS if "policy" not in name for when in ("", AT_ONCE)),
+    "policy": tuple(name + when for name in ACTIONS if "policy" in name for when in ("", AT_ONCE)),
 }
-RESTORED = [story for story in STORIES if story.name in {"reload", "no boot", "torn install"}]
-every_story = pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
-_SEARCHES: dict[str, Search] = {}
+EVERY_KIND = tuple(kind for kinds in GROUPS.values() for kind in kinds)
+PAIRS = 200
+_BY_NAME = {story.name: story for story in STORIES}
+_search_of = lru_cache(maxsize=2)(lambda name: Search(_BY_NAME[name]))
+
+
+def stories(*names: str) -> pytest.MarkDecorator:
+    """For the fixture `search`: these, or all."""
+    return pytest.mark.parametrize("search", names or _BY_NAME, indirect=True)
 
 
 @pytest.fixture
-def search(record_property: Callable[[str, Any], None]) -> Any:
-    """The runs of a story; each has one reference run."""
-    asked: list[Search] = []
-
-    def of(story: Story) -> Search:
-        asked.append(_SEARCHES.setdefault(story.name, Search(story)))
-        return asked[-1]
-
-    yield of
-    for one in asked:
-        record_property(RUNS, dict(one.runs))
-        one.runs.clear()
+def search(request: pytest.FixtureRequest, record_property: Callable[[str, object], None]) -> Iterator[Search]:
+    """The runs of a story; they are counted."""
+    found = _search_of(request.param)
+    yield found
+    record_property(RUNS, dict(found.runs))
+    record_property(JOINED, found.joined)
+    found.forget()
 
 
 def _nothing_wrong(wrong: list[str]) -> None:
-    assert not wrong, f"seed {SEED}, {len(wrong)} runs:\n" + "\n\n".join(wrong[:20])
+    assert not wrong, f"seed {SEED}, {len(wrong)} runs:\n" + "\n\n".join(wrong[:10])
 
 
-@every_story
-def test_promise_04_a_sample_of_faults_and_orders_anywhere_in_a_rollout_sends_nothing_twice(
-    search: Callable[[Story], Search], story: Story
-) -> None:
-    _nothing_wrong(search(story).explore((*FAULTS, *ACTIONS), count=2, seed=SEED))
+def _effects(search: Search) -> list[Event]:
+    return search.events(EVERY_KIND, [at for at in search.points if at.has_effect])
 
 
-@pytest.mark.parametrize("story", RESTORED[:1], ids=lambda story: story.name)
-def test_promise_04_after_a_restore_of_the_store_nothing_is_sent_twice(
-    search: Callable[[Story], Search], story: Story
-) -> None:
-    _nothing_wrong(search(story).explore_restores(count=3, seed=SEED))
+def _point(search: Search, verb: str, subject: str = "") -> At:
+    return next(at for at in search.points if at.verb == verb and subject in at.subject)
 
 
-def test_D06_a_lost_journal_blocks_the_device_until_somebody_looked(search: Callable[[Story], Search]) -> None:
-    found = search(STORIES[0])
-    in_reboot = next(at.turn for at in found.points if at.verb == "Commit")
-    world = found.restore(Restore(in_reboot - 1, 0, with_journal=False))
-    target = next(one for one in world.status["targets"] if one["deviceName"] == "edge-1")
-    assert (target["phase"], target["reason"]) == ("Blocked", "ClaimHistoryLost")
-    assert "edge-1" in target["message"]
-    assert not any(leaf["status"].get("managedMutationClaims") for leaf in world.laws.leaves())
+def _sent(search: Search) -> list[str]:
+    device = search.world.switches["edge-1"].read()
+    return [one["method"] for one in device["mutations"]] + ["Commit"] * len(device["commits"])
 
 
-def test_D06_a_leaf_whose_journal_is_lost_is_not_granted_and_says_so(search: Callable[[Story], Search]) -> None:
-    found = search(STORIES[0])
-    installed = next(at.turn for at in found.points if at.verb == "Install")
-    world = found.restore(Restore(installed + 3, installed - 2, with_journal=False))
-    target = next(one for one in world.status["targets"] if one["deviceName"] == "edge-1")
-    assert (target["phase"], target["reason"]) == ("Blocked", "ClaimHistoryLost")
-
-
-def test_D06_with_its_journal_the_worker_writes_the_claims_back_and_looks(search: Callable[[Story], Search]) -> None:
-    found = search(STORIES[0])
-    in_reboot = next(at.turn for at in found.points if at.verb == "Commit")
-    world = found.restore(Restore(in_reboot - 1, 0, with_journal=True))
-    assert world.status["phase"] in {"Succeeded", "Failed"}
-    canary = next(leaf for leaf in world.laws.leaves() if leaf["spec"]["deviceRef"]["name"] == "edge-1")
-    assert {one["stage"] for one in canary["status"]["managedMutationClaims"]} == {
-        "PrimaryInstall",
-        "PrimaryActivation",
-    }
-    assert [one["method"] for one in world.equipment.switches["edge-1"].read()["mutations"]].count("Install") == 1
+@stories()
+def test_promise_04_a_sample_of_faults_and_actions_anywhere_in_a_rollout_sends_nothing_twice(search: Search) -> None:
+    draw = random.Random(f"{SEED} {search.story.name}")
+    _nothing_wrong(search.wrong(draw.sample(_effects(search), 2), search.run))
 
 
 @pytest.mark.soak
-@pytest.mark.timeout(7200)
-@pytest.mark.parametrize("kinds", GROUPS.values(), ids=GROUPS)
-@every_story
-def test_promise_04_a_fault_at_every_point_of_a_rollout_sends_nothing_twice(
-    search: Callable[[Story], Search], story: Story, kinds: tuple[str, ...]
-) -> None:
-    _nothing_wrong(search(story).explore(kinds))
+@pytest.mark.parametrize("group", GROUPS)
+@stories()
+def test_promise_04_a_fault_or_an_action_at_every_point_sends_nothing_twice(search: Search, group: str) -> None:
+    _nothing_wrong(search.wrong(search.events(GROUPS[group]), search.run))
+    assert search.runs.total() > len(search.points)
 
 
 @pytest.mark.soak
-@pytest.mark.timeout(7200)
-@pytest.mark.parametrize("action", ACTIONS)
-@every_story
-def test_promise_04_what_a_person_does_at_any_point_of_a_rollout_is_honoured(
-    search: Callable[[Story], Search], story: Story, action: str
-) -> None:
-    _nothing_wrong(search(story).explore((action,)))
+@stories()
+def test_promise_04_a_second_fault_soon_after_a_fault_or_an_action_sends_nothing_twice(search: Search) -> None:
+    draw = random.Random(SEED)
+    _nothing_wrong(search.wrong(draw.sample(_effects(search), PAIRS), partial(search.run_two, draw=draw)))
 
 
 @pytest.mark.soak
-@pytest.mark.timeout(7200)
-@pytest.mark.parametrize("story", RESTORED, ids=lambda story: story.name)
-def test_promise_04_the_store_may_go_back_from_any_turn_to_any_earlier_one(
-    search: Callable[[Story], Search], story: Story
-) -> None:
-    _nothing_wrong(search(story).explore_restores())
+@pytest.mark.parametrize("with_journal", [True, False], ids=["journal_kept", "journal_lost"])
+@stories("reload", "prepare_and_activate", "supervisors_one_by_one", "rollback")
+def test_promise_04_a_restore_of_any_earlier_store_sends_nothing_twice(search: Search, with_journal: bool) -> None:
+    _nothing_wrong(search.wrong(search.restores(with_journal=with_journal), search.restore))
 
 
-def test_an_install_whose_worker_died_is_looked_at_and_the_campaign_says_what_is_not_proven(
-    search: Callable[[Story], Search],
+# -- single runs, looked at closely ------------------------------------------------------------------------------------
+
+ONCE = ["Install", "Activate", "Commit"]
+
+
+@stories("reload")
+def test_a_former_manager_whose_reservation_arrives_rounds_later_changes_nothing(search: Search) -> None:
+    end = search.run(Event("former manager", _point(search, "patch", "topology-ledger")))
+    assert (end.phase, _sent(search)) == ("Succeeded", ONCE)
+
+
+@stories("reload")
+def test_a_worker_that_is_killed_in_the_stream_does_not_send_the_image_again(search: Search) -> None:
+    end = search.run(Event("crash", _point(search, "Content")))
+    assert (end.phase, end.attested, _sent(search)) == ("Failed", (), ["Install"])
+    assert search.world.leaf()["status"]["failureReason"] == "InstallInterrupted"
+
+
+@stories("reload")
+def test_an_answer_of_a_switch_outlasts_an_api_server_that_is_down_for_minutes(search: Search) -> None:
+    after = search.points[search.points.index(_point(search, "Install")) :]
+    end = search.run(Event("outage", next(at for at in after if at.is_write)))
+    assert (end.phase, _sent(search)) == ("Succeeded", ONCE)
+
+
+@stories("reload")
+def test_D06_after_a_restore_the_worker_writes_the_claims_of_its_journal_back_and_looks(search: Search) -> None:
+    end = search.restore(Restore(_point(search, "intent", "InstallCommit"), search.points[0], with_journal=True))
+    assert (end.phase, end.attested, _sent(search)) == ("Succeeded", (), ONCE)
+
+
+@stories("reload")
+@pytest.mark.parametrize("to", [("create", ""), ("intent", "PrimaryInstall")], ids=["reserved", "granted"])
+def test_D06_after_a_restore_without_the_journal_the_device_is_blocked_until_two_persons_looked(
+    search: Search, to: tuple[str, str]
 ) -> None:
-    found = search(STORIES[0])
-    died = [one for one in found.events(("crash after",)) if one.at.verb == "Install"]
-    assert died
-    for event in died:
-        found.run(event)
+    end = search.restore(Restore(_point(search, "Activate"), _point(search, *to), with_journal=False))
+    assert (end.attested, end.phase, _sent(search)) == (("Blocked/ClaimHistoryLost",), "Failed", ["Install"])
+
+
+@stories("reload")
+def test_without_the_journal_a_cancelled_target_is_not_called_untouched(search: Search) -> None:
+    at, to = _point(search, "Activate"), _point(search, "intent", "PrimaryInstall")
+    end = search.restore(Restore(at, to, with_journal=False, cancels=True))
+    assert (end.attested, end.phase) == (("Cancelling/ClaimHistoryLost",), "Cancelled")
+
+
+@stories("reload")
+def test_two_persons_end_a_leaf_that_a_restore_left_without_an_admission(search: Search) -> None:
+    at = next(at for at in search.points if (at.verb, at.peer) == ("Commit", "edge-2"))
+    end = search.restore(Restore(at, _point(search, "patch", "iosxesoftwareupgrades"), with_journal=False))
+    assert end.targets[0] == "Failed/OutcomeVerifiedByHand"
+
+
+@stories("reload")
+def test_claims_that_come_back_into_a_cancelled_campaign_are_settled_by_looking(search: Search) -> None:
+    at, to = _point(search, "intent", "InstallCommit"), _point(search, "intent", "PrimaryInstall")
+    end = search.restore(Restore(at, to, with_journal=True, cancels=True))
+    assert (end.phase, end.held, _sent(search)) == ("Cancelled", (), ["Install", "Activate"])
+
+
+@stories("supervisors_one_by_one")
+def test_a_restore_between_the_activations_of_two_supervisors_goes_on_with_the_second(search: Search) -> None:
+    end = search.restore(Restore(_point(search, "intent", "PrimaryActivation"), search.points[0], with_journal=True))
+    assert (end.phase, _sent(search)) == ("Succeeded", ["Install", "Install", "Activate", "Activate", "Commit"])
+
+
+@stories("supervisors_one_by_one")
+def test_a_cancel_between_the_activations_of_two_supervisors_asks_for_two_persons(search: Search) -> None:
+    end = search.run(Event(f"cancel{AT_ONCE}", _point(search, "Activate")))
+    assert (end.attested, end.phase) == (("Cancelling/MutationOutcomeUnresolved",), "Cancelled")
+    assert "the supervisors disagree" in end.told
+
+
+# -- the search sees what it is there for ------------------------------------------------------------------------------
+
+
+@stories("reload")
+def test_the_laws_see_a_worker_that_sends_again_after_a_crash(search: Search) -> None:
+    with (
+        mock.patch.object(lifecycle, "is_unsent", return_value=True),
+        mock.patch.object(Journal, "known", return_value=None),
+        pytest.raises(LawBroken, match="PrimaryInstall is sent to edge-1 a second time"),
+    ):
+        search.run(Event("crash", _point(search, "Content")))
+
+
+@stories("reload")
+def test_the_laws_see_a_worker_that_claims_in_a_pause(search: Search) -> None:
+    with mock.patch.object(gate, "_idle_state", return_value="Ready"), pytest.raises(LawBroken, match="while stopped"):
+        search.run(Event(f"pause{AT_ONCE}", _point(search, "Content")))
+
+
+@pytest.mark.soak
+@pytest.mark.parametrize("story", STORIES[:2], ids=lambda story: story.name)
+def test_a_run_that_joins_an_earlier_one_ends_as_it_does_by_itself(story: Story) -> None:
+    shared, alone = Search(story), Search(story)
+    for event in random.Random(SEED).sample(shared.events(EVERY_KIND), 150):
+        alone.forget()
+        assert shared.run(event) == alone.run(event), event
+    assert shared.joined > 10

@@ -1,16 +1,20 @@
-"""What holds after every write of anybody, while a campaign runs (rollouts.md, section 23.2)."""
+"""What holds after every write of anybody, before every mutation of a switch, and at the end of a run (rollouts.md, section 23.2)."""
 
+import json
+from collections.abc import Mapping
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.device.journalrecords import Step
+from gitops_ctl.fleet import names
 from gitops_ctl.fleet.ledger import Ledger, decode_ledger
-from tests.support.admission_world import DEVICES, LEAVES
-from tests.support.rollout_planning import NAMESPACE
+from tests.support.admission_world import CONFIG_MAPS, DEVICES, ROLLOUTS, SYSTEM
 
 if TYPE_CHECKING:
     from tests.support.rollout_simulation import RolloutWorld
 
-BUDGET = 2
-_STAGES = {"Install": "PrimaryInstall", "Activate": "PrimaryActivation"}
+_decoded = lru_cache(decode_ledger)
 
 
 class LawBroken(AssertionError):
@@ -18,149 +22,213 @@ class LawBroken(AssertionError):
 
 
 class Laws:
-    """Judges a world; `writes` counts what the processes wrote since the last rest."""
+    """Judges a world.
+
+    Attributes:
+        is_restored: the store went back, so that a switch may be at work without a reservation.
+    """
 
     def __init__(self, world: "RolloutWorld") -> None:
         self._world = world
-        self._writes = 0
-        self._claims: dict[str, frozenset[str]] = {}
-        self.broken: list[str] = []
+        policy: Any = world.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-policy"))
+        self._fleet_budget = json.loads(policy["data"]["policy.json"])["globalMaxUnavailable"]
+        self.remember({"sent": (), "is_restored": False})
 
-    def begin_anew(self) -> None:
-        """The world is another one: what was claimed there is no news."""
-        self._claims = {leaf["metadata"]["uid"]: _stages(leaf) for leaf in self.leaves()}
+    def memory(self) -> Mapping[str, Any]:
+        """For a checkpoint."""
+        return {"sent": self._sent, "is_restored": self.is_restored}
 
-    def take_writes(self) -> int:
-        """How much was written since the last time that somebody asked."""
-        found, self._writes = self._writes, 0
-        return found
+    def remember(self, memory: Mapping[str, Any]) -> None:
+        """The world is another one: what is claimed and reserved there is no news."""
+        self._sent: tuple[tuple[str, ...], ...] = memory["sent"]
+        self.is_restored: bool = memory["is_restored"]
+        self._claims = {leaf["metadata"]["uid"]: stages_of(leaf) for leaf in self._world.leaves()}
+        self._reserved = {record.topology_lock_id for record in self._ledger.reservations}
+        self._broken: list[str] = []
 
-    def leaves(self) -> list[Any]:
-        """As they are stored."""
-        return [leaf for _, leaf in self._world.api.store.all(LEAVES)]
-
-    def _require(self, holds: bool, text: str) -> None:
-        # Kept too, because an error in the middle of a process may be taken for one of the server.
+    def require(self, holds: object, text: str) -> None:
+        # Kept too, because an error in the middle of a process may be lost with it.
         if not holds:
-            self.broken.append(text)
+            self._broken.append(text)
             raise LawBroken(text)
 
     @property
     def _ledger(self) -> Ledger:
-        collection, key = self._world.ledger_key
-        tree: Any = self._world.api.store.get(collection, key)
-        return decode_ledger(tree["data"]["ledger.json"], "ledger-uid")
+        tree: Any = self._world.api.store.get(CONFIG_MAPS, (SYSTEM, "topology-ledger"))
+        return _decoded(tree["data"]["ledger.json"], "ledger-uid")
+
+    def _campaign_of(self, leaf: Any) -> Any:
+        return self._world.stored(ROLLOUTS, leaf["metadata"]["annotations"][names.CAMPAIGN_NAME])
+
+    # ---- after every write ----
 
     def after_write(self, actor: str) -> None:
         """Called after every write that the server took."""
-        self._writes += 1
-        ledger, leaves = self._ledger, self.leaves()
+        ledger = self._ledger
         self._reservations(ledger)
-        for leaf in leaves:
+        self._budgets(ledger)
+        for leaf in self._world.leaves():
             self._grant(leaf, ledger)
             self._new_claims(leaf, actor)
 
     def _reservations(self, ledger: Ledger) -> None:
-        """One reservation for a chassis, each with its lock, and no more of them than the budget has."""
+        """One reservation for a chassis, each with its lock."""
         records = ledger.reservations
-        self._require(len({one.physical_id for one in records}) == len(records), "two reservations for one chassis")
-        self._require(len(records) <= self._world.budget, f"{len(records)} reservations, {self._world.budget} allowed")
+        self.require(len({one.physical_id for one in records}) == len(records), "two reservations for one chassis")
         for record in records:
             name = record.device_uid.removesuffix("-uid")
-            device: Any = self._world.api.store.get(DEVICES, (NAMESPACE, name))
-            lock = device["status"].get("topologyLock", {})
+            lock = self._world.stored(DEVICES, name)["status"].get("topologyLock", {})
             same = (lock.get("reservationID"), lock.get("acquisitionID")) == (record.id, record.topology_lock_id)
-            self._require(same, f"the reservation of {name} has no lock of its own")
+            self.require(same, f"the reservation of {name} has no lock of its own")
+
+    def _budgets(self, ledger: Ledger) -> None:
+        """A new reservation fits the budget of its campaign, and that of the fleet in its epoch."""
+        records, known = ledger.reservations, self._reserved
+        self._reserved = {record.topology_lock_id for record in records}
+        for record in (one for one in records if one.topology_lock_id not in known):
+            campaign = self._world.stored(ROLLOUTS, record.child_name.partition("-")[0])
+            own = sum(one.campaign_uid == record.campaign_uid for one in records)
+            self.require(own <= campaign["spec"]["plan"]["budgets"]["maxUnavailable"], f"{own} of one campaign")
+            allowed = self._fleet_budget if record.policy_epoch == 1 else 1
+            self.require(len(records) <= allowed, f"{len(records)} reservations, {allowed} allowed")
 
     def _grant(self, leaf: Any, ledger: Ledger) -> None:
         """No grant without the reservation that it rests on; a claim keeps its reservation until its outcome."""
-        status, name = leaf.get("status", {}), leaf["metadata"]["name"]
-        admission = status.get("managerAdmission", {})
+        name, admission = leaf["metadata"]["name"], leaf.get("status", {}).get("managerAdmission", {})
         record = ledger.get(admission.get("reservationID", ""))
         mine = (
             record is not None
             and record.child_uid == leaf["metadata"]["uid"]
             and record.topology_lock_id == admission.get("topologyLockID")
         )
-        done = "completionTime" in status and (_is_settled(status) or not _stages(leaf))
-        if admission.get("state") == "Granted" and not done:
-            self._require(mine, f"{name} is granted without a reservation")
-        if _stages(leaf) and not done and not self._world.is_restored:
-            self._require(mine, f"{name} has claimed {sorted(_stages(leaf))} and its reservation is gone")
+        if mine or _is_done(leaf):
+            return
+        self.require(admission.get("state") != "Granted", f"{name} is granted without a reservation")
+        self.require(self.is_restored or not stages_of(leaf), f"{name} has claims, and its reservation is gone")
 
     def _new_claims(self, leaf: Any, actor: str) -> None:
-        """A claim is made under a grant, in its epoch, and never while a pause, a cancellation or a failure is in force."""
-        uid, name, stages = leaf["metadata"]["uid"], leaf["metadata"]["name"], _stages(leaf)
-        new = stages - self._claims.get(uid, frozenset())
-        self._claims[uid] = stages
-        if not new or self._world.is_restored:
+        """A claim is made under a grant, in its epoch, and never while a pause, a cancellation, a fence or a failure is in force."""
+        uid, name = leaf["metadata"]["uid"], leaf["metadata"]["name"]
+        had, self._claims[uid] = self._claims.get(uid, frozenset()), stages_of(leaf)
+        self.require(had <= self._claims[uid], f"{name} lost a claim")
+        new = self._claims[uid] - had - (self._journalled(leaf).keys() if self.is_restored else set())
+        if not new:
             return
-        status = leaf["status"]
+        status, claims = leaf["status"], f"{name} claims {sorted(new)}"
         admission, control = status["managerAdmission"], status["managerControl"]
-        self._require(actor == "worker", f"{actor} claims on {name}")
-        self._require(admission["state"] == "Granted", f"{name} claims {new} while {admission['state']}")
-        self._require(not control.get("pause") and not control.get("cancel"), f"{name} claims {new} while stopped")
+        self.require(actor == "worker", f"{actor} claims on {name}")
+        self.require(admission["state"] == "Granted", f"{claims} while {admission['state']}")
+        self.require(not control.get("pause") and not control.get("cancel"), f"{claims} while stopped")
         epochs = {one["policyEpoch"] for one in status["managedMutationClaims"] if one["stage"] in new}
-        self._require(epochs == {admission["policyEpoch"]}, f"{name} claims {new} in another epoch")
-        rollout = self._world.rollout
-        phase = rollout["status"].get("phase") if rollout is not None else "gone"
-        effective = rollout["status"].get("control", {}) if rollout is not None else {}
-        self._require(phase not in {"Failed", "Cancelled", "gone"}, f"{name} claims {new}, the campaign is {phase}")
-        self._require(not effective.get("cancelled"), f"{name} claims {new} after the cancellation was acknowledged")
+        self.require(epochs == {admission["policyEpoch"]}, f"{claims} in another epoch")
+        self.require(self._campaign_of(leaf), f"{claims}, and its campaign is gone")
+        spec, shown = (self._campaign_of(leaf)[part] for part in ("spec", "status"))
+        self.require(shown["phase"] not in {"Failed", "Cancelling", "Cancelled"}, f"{claims} while {shown['phase']}")
+        asked, effective = spec.get("control", {}), shown.get("control", {}).get("effectiveRevision")
+        self.require(not (asked.get("pause") and asked["revision"] == effective), f"{claims} in an effective pause")
+        self.require(had or not is_true(shown, "PolicyChanged"), f"{claims} behind the fence of the policy")
+        self.require(had or epochs == {shown["effectivePolicy"]["epoch"]}, f"{claims} in an epoch that is over")
 
-    def before_call(self, name: str, method: str) -> None:
-        """A changing call leaves for a device: it was claimed, in the leaf, before."""
-        if method not in {"Install", "Activate", "Commit"}:
-            return
-        stages = {
-            stage
-            for leaf in self.leaves()
-            if leaf["spec"]["deviceRef"]["name"] == name
-            for stage in (*_stages(leaf), *(("Commit",) if "installCommit" in leaf["status"] else ()))
+    def _journalled(self, leaf: Any) -> dict[str, int]:
+        """Stages of the leaf's reservation that the journal says may have been sent, with the numbers of their records."""
+        reservation = leaf["metadata"]["annotations"][names.RESERVATION_ID]
+        return {
+            key.stage: claim.sequence
+            for key, claim in self._world.worker.journal.claims.items()
+            if key.reservation_id == reservation and claim.step is not Step.INTENT
         }
-        self._require(_STAGES.get(method, method) in stages, f"{method} is sent to {name}, which nobody claimed")
+
+    # ---- switches ----
+
+    def before_mutation(self, device: str, stages: set[str]) -> None:
+        """A call of one of these stages reaches a switch: claimed in leaf and journal, under reservation and maintenance, for the first time."""
+        world, sent = self._world, f"{' or '.join(sorted(stages))} is sent to {device}"
+        record = next((one for one in self._ledger.reservations if one.device_uid == f"{device}-uid"), None)
+        leaf = next((one for one in world.leaves(device) if record and one["metadata"]["uid"] == record.child_uid), {})
+        self.require(leaf, f"{sent} without a reservation")
+        journalled, status = self._journalled(leaf), world.stored(DEVICES, device)["status"]
+        stage = max(journalled, key=journalled.__getitem__, default="")
+        self.require(stage in stages, f"{sent}, and the journal ends with {stage or 'nothing'}")
+        is_commit = stage == "InstallCommit"
+        self.require("installCommit" in leaf["status"] if is_commit else stage in stages_of(leaf), f"{sent} unclaimed")
+        self.require(_is_in_maintenance(status) or (is_commit and self.is_restored), f"{sent} outside of maintenance")
+        reported = status["workerReport"]["journal"]
+        self.require((reported["id"], reported["state"]) == (world.worker.journal.id, "Ready"), f"{sent}: {reported}")
+        call = (world.worker.journal.id, leaf["metadata"]["annotations"][names.RESERVATION_ID], stage)
+        self.require(call not in self._sent, f"{stage} is sent to {device} a second time")
+        self._sent += (call,)
 
     def after_turn(self) -> None:
-        """No device ever got the same changing call twice, and nothing else was found broken in between."""
-        self._require(not self.broken, "; ".join(self.broken))
-        for name, switch in self._world.equipment.switches.items():
-            device = switch.read()
-            self._require(not device["gnoi"]["violations"], f"{name} got a call twice: {device['gnoi']['violations']}")
-            self._require(len(device["commits"]) <= 1, f"{name} got {len(device['commits'])} install commits")
+        """A switch that is not at rest is reserved, and nothing else was found broken in between."""
+        self.require(not self._broken, "; ".join(self._broken))
+        reserved = {record.device_uid.removesuffix("-uid") for record in self._ledger.reservations}
+        for name in self._in_service():
+            self.require(name in reserved or self.is_restored or self._is_at_rest(name), f"{name} works unreserved")
+
+    def _in_service(self) -> list[str]:
+        return [name for name in self._world.switches if "retired" not in self._world.stored(DEVICES, name)["status"]]
+
+    def _is_at_rest(self, name: str) -> bool:
+        device = self._world.switches[name].read()
+        return not (device["autoAbort"] or any(device["gnoi"][due] for due in ("reboot", "standbyReboot", "later")))
+
+    # ---- the end ----
+
+    @property
+    def held(self) -> list[str]:
+        """Devices with a reservation, a lock, a maintenance session, a holder of their Lease or a claim without an outcome."""
+        world, found = self._world, {one.device_uid.removesuffix("-uid") for one in self._ledger.reservations}
+        for name in world.switches:
+            status = world.stored(DEVICES, name)["status"]
+            has_holder = "retired" not in status and world.lease(name)["spec"].get("holderIdentity")
+            has_claim = any(stages_of(leaf) and not _is_done(leaf) for leaf in world.leaves(name))
+            if "topologyLock" in status or _is_in_maintenance(status) or has_holder or has_claim:
+                found.add(name)
+        return sorted(found)
+
+    @property
+    def is_idle(self) -> bool:
+        """Whether no deadline and no timer runs."""
+        return not self.held and all(map(self._is_at_rest, self._in_service()))
 
     def at_the_end(self) -> None:
-        """Everything is settled, or somebody says what is waited for."""
-        rollout = self._world.rollout
+        """What is called done is done; whatever else there is says what it waits for."""
         self.after_turn()
-        records = self._ledger.reservations
-        if rollout is None or rollout["status"]["phase"] in {"Succeeded", "Cancelled"}:
-            self._require(not records, f"ended, and {[one.child_name for one in records]} are reserved")
-            self._require(not self._locked(), f"ended, and {self._locked()} are locked")
-            return
-        status = rollout["status"]
-        blocked = [one for one in status.get("targets", ()) if one["phase"] == "Blocked" and one.get("message")]
-        self._require(bool(status.get("message") or blocked), f"{status['phase']} without a reason")
-        waiting = [
-            one["deviceName"]
-            for one in status.get("targets", ())
-            if one["phase"] in {"Blocked", "Running", "Admitted"} and not one.get("reason")
-        ]
-        self._require(not waiting, f"{waiting} wait without a reason")
-        for record in records:
-            leaf = next((one for one in self.leaves() if one["metadata"]["uid"] == record.child_uid), None)
-            honest = leaf is not None and (_stages(leaf) or status["phase"] != "Failed")
-            self._require(honest, f"{record.child_name} is reserved, and nothing of it can begin any more")
+        campaigns = [tree for _, tree in self._world.api.store.all(ROLLOUTS)]
+        waiting = [one["status"] for one in campaigns if one["status"]["phase"] not in {"Succeeded", "Cancelled"}]
+        self.require(waiting or not self.held, f"ended, and {self.held} are held")
+        self.require(all(map(self._campaign_of, self._world.leaves())), "a leaf stays although its campaign is gone")
+        for status in waiting:
+            self.require(status.get("message"), f"{status['phase']} without a reason")
+            mute = [one for one in status.get("targets", ()) if one["phase"] == "Blocked" and not one.get("reason")]
+            self.require(not mute, f"blocked without a reason: {mute}")
+        for name, switch in self._world.switches.items():
+            ended = [leaf for leaf in self._world.leaves(name) if "completionTime" in leaf.get("status", {})]
+            if ended:
+                self._is_as_told(max(ended, key=lambda leaf: leaf["status"]["completionTime"]), switch.read())
 
-    def _locked(self) -> list[str]:
-        found = self._world.api.store.all(DEVICES)
-        return [name for (_, name), tree in found if "topologyLock" in tree["status"]]
+    def _is_as_told(self, leaf: Any, device: Any) -> None:
+        status, target = leaf["status"], leaf["spec"]["targetVersion"]
+        running = [device["committed"], *(one["running"] for one in device["supervisors"])]
+        is_so = {
+            "Succeeded": all(version.startswith(target) for version in running),
+            "RolledBack": device["running"] == device["committed"] == status.get("previousVersion"),
+            "Prepared": any(one["version"].startswith(target) for one in device["packages"]),
+            "StagedForNextBoot": device["pending"].startswith(target),
+        }
+        self.require(is_so.get(status["phase"], True), f"{leaf['metadata']['name']} is {status['phase']}: {running}")
 
 
-def _stages(leaf: Any) -> frozenset[str]:
+def stages_of(leaf: Any) -> frozenset[str]:
+    """Those that a stored leaf has claimed."""
     return frozenset(one["stage"] for one in leaf.get("status", {}).get("managedMutationClaims", ()))
 
 
-def _is_settled(status: Any) -> bool:
-    return any(
-        one["type"] == "DeviceMutationSettled" and one["status"] == "True" for one in status.get("conditions", ())
-    )
+def _is_done(leaf: Any) -> bool:
+    status = leaf.get("status", {})
+    is_proven = "completionTime" in status and (is_true(status, "DeviceMutationSettled") or not stages_of(leaf))
+    return is_proven or status.get("managerRecovery", {}).get("outcome") == "DeviceRetired"
+
+
+def _is_in_maintenance(status: Any) -> bool:
+    return bool(status.get("maintenanceSession", {}).get("phase", "Settled") != "Settled")

@@ -1,40 +1,47 @@
-"""The network worker of a simulated campaign: the product's own, on switches in memory, with a journal that outlives it."""
+"""The network worker of a simulated campaign: the product's executor and reporter, on switches in memory, with a journal that outlives it."""
 
 import asyncio
 import atexit
-import itertools
 import tempfile
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
-from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from types import SimpleNamespace
-from typing import Any, Final, Literal
+from typing import TYPE_CHECKING, Any, Final
 
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device.gnoitarget import GnoiTarget
 from gitops_ctl.device.imagedownload import Download
-from gitops_ctl.device.journal import Disk, Journal, Reported
+from gitops_ctl.device.installstream import Content, InstallOrder, InstallTerms
+from gitops_ctl.device.journal import Disk, Journal
 from gitops_ctl.device.journalrecords import Claim, ClaimKey, Step
 from gitops_ctl.device.spool import Spool
-from gitops_ctl.device.worker.leafports import Access, LeafPorts, Trust
-from gitops_ctl.device.worker.lifecycle import Lifecycle
-from gitops_ctl.fleet.gate import Runtime
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
-from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.leafplan import leaf_path
-from tests.doubles.gnoi import DirectGnoi, MemorySwitch
+from gitops_ctl.device.worker.campaigns import has_begun
+from gitops_ctl.device.worker.executor import Executor
+from gitops_ctl.device.worker.identity import Who
+from gitops_ctl.device.worker.maintenance import let_go_of_forgotten
+from gitops_ctl.device.worker.material import Material
+from gitops_ctl.device.worker.place import Equipment, Place
+from gitops_ctl.device.worker.report import Reporter, Taken
+from gitops_ctl.device.worker.secretreader import SecretReader
+from gitops_ctl.fleet.leaf import leaf_of
+from gitops_ctl.fleet.revision import DeviceSecrets
+from tests.doubles.gnoi import DirectGnoi
 from tests.doubles.netconf import DirectNetconf
-from tests.support.admission_world import DEVICES, LEAVES, AdmissionWorld
+from tests.support.admission_world import DEVICES, ROLLOUTS
 from tests.support.kube_clock import JumpingClock
+from tests.support.rollout_faults import Effect, Process
 from tests.support.rollout_planning import NAMESPACE, REVISION
 from tools.peers.gnoi.package import Package, write_package
 
-OLD, NEW = "17.12.04.0.1", "17.18.03.0.5496"
+if TYPE_CHECKING:
+    from tests.support.rollout_simulation import RolloutWorld
+
+OLD, NEW, THIRD = "17.12.04.0.1", "17.18.03.0.5496", "17.15.01.0.1000"
 ACCOUNT: Final = "system:serviceaccount:prod:network-management"
 POD = "network-worker-0"
 POLL_S = 15.0
-Tell = Callable[[str, str, Literal["before", "after"]], Awaitable[None]]
 
 
 @cache
@@ -45,10 +52,19 @@ def _folder() -> Path:
 
 
 @cache
-def image(*, boots: bool = True) -> Package:
-    """The image of a rollout; with one that does not boot, a switch comes back with its former version."""
-    members = {} if boots else {"fail_activation": True}
-    return write_package(_folder() / f"{'good' if boots else 'bad'}.bin", NEW, **members)
+def image(version: str) -> Package:
+    """The image of that version, as the image server has it."""
+    return write_package(_folder() / f"{version}.bin", version)
+
+
+@asynccontextmanager
+async def _download(endpoint: Any, _login: None) -> AsyncIterator[Download]:
+    data = (_folder() / endpoint.file.removeprefix("/")).read_bytes()
+
+    async def chunks() -> AsyncIterator[bytes]:
+        yield data
+
+    yield Download(len(data), chunks())
 
 
 class WaitingClock(JumpingClock):
@@ -64,155 +80,132 @@ class WaitingClock(JumpingClock):
         await super().sleep(seconds)
 
 
-class MemoryJournal(Journal):
-    """A claim journal without a disk."""
+class _MemoryJournal(Journal):
+    """A claim journal without a disk; each record is a point of its process."""
 
-    def __init__(self, claims: Mapping[ClaimKey, Claim] | None = None, *, new_id: str = "journal-id") -> None:
+    def __init__(self, process: Process, journal_id: str, claims: Mapping[ClaimKey, Claim]) -> None:
         super().__init__(Path("memory"), Disk(), -1)
-        self.id = new_id
-        for claim in sorted((claims or {}).values(), key=lambda one: one.sequence):
+        self.id, self._process = journal_id, process
+        for claim in sorted(claims.values(), key=lambda one: one.sequence):
             self._take(claim, "")
 
     def _append(self, claim: Claim, step: Step) -> Claim:
         record = claim.at(step, self._sequence + 1)
-        self._take(record, "")
+        self._process.record(str(step), claim.key.stage, partial(self._take, record, ""))
         return record
 
 
-class _Netconf:
-    """Sessions whose calls are heard of."""
+class _Sessions:
+    """Of gNOI or NETCONF; every call in them is a point of the process."""
 
-    def __init__(self, sessions: DirectNetconf, tell: Tell) -> None:
-        self._sessions = sessions
-        self._tell = tell
+    def __init__(self, sessions: Any, world: "RolloutWorld", process: Process) -> None:
+        self._sessions, self._world, self._process = sessions, world, process
 
     @asynccontextmanager
-    async def session(self, endpoint: Any) -> AsyncIterator[Any]:
-        async with self._sessions.session(endpoint) as session:
-            yield _NetconfSession(session, endpoint.name, self._tell)
+    async def session(self, target: Any) -> AsyncIterator["_Session"]:
+        async with self._sessions.session(target) as session:
+            yield _Session(session, target.name, self._world, self._process)
 
 
-class _NetconfSession:
-    """As the session beneath it; what changes the device is told before and after."""
+class _Session:
+    """As the session beneath it."""
 
-    def __init__(self, session: Any, name: str, tell: Tell) -> None:
-        self._session = session
-        self._name = name
-        self._tell = tell
+    def __init__(self, session: Any, name: str, world: "RolloutWorld", process: Process) -> None:
+        self._session, self.name, self._world, self._process = session, name, world, process
 
-    def __getattr__(self, name: str) -> Any:
-        return getattr(self._session, name)
+    async def get(self, *trees: Any) -> Any:
+        return await self._process.ask(self.name, "Get", partial(self._session.get, *trees))
 
-    async def call(self, operation: Any, *, timeout_s: float | None = None) -> Any:
-        await self._tell(self._name, "Commit", "before")
-        reply = await self._session.call(operation, timeout_s=timeout_s)
-        await self._tell(self._name, "Commit", "after")
-        return reply
+    async def get_config(self, store: str, *trees: Any) -> Any:
+        return await self._process.ask(self.name, "GetConfig", partial(self._session.get_config, store, *trees))
+
+    async def verify(self) -> Any:
+        return await self._process.ask(self.name, "Verify", self._session.verify)
+
+    async def call(self, operation: Any, *, timeout_s: float) -> Any:
+        send = partial(self._session.call, operation, timeout_s=timeout_s)
+        return await self._mutate("Commit", {"InstallCommit"}, send)
+
+    async def activate(self, version: str, *, standby: bool, no_reboot: bool) -> Any:
+        stages = {"StandbyActivation"} if standby else {"PrimaryActivation", "RollbackActivation"}
+        send = partial(self._session.activate, version, standby=standby, no_reboot=no_reboot)
+        return await self._mutate("Activate", stages, send)
+
+    async def install(self, order: InstallOrder, content: Content, *, terms: InstallTerms) -> Any:
+        stream = SimpleNamespace(chunks=partial(self._chunks, content))
+        send = partial(self._session.install, order, stream, terms=terms)
+        return await self._mutate("Install", {"StandbyInstall" if order.standby else "PrimaryInstall"}, send)
+
+    async def _chunks(self, content: Content, _size: int) -> AsyncIterator[bytes]:
+        """The image in two halves, with a point between them and one before the end of the transfer."""
+        data = b"".join([chunk async for chunk in content.chunks(2**20)])
+        for half, then in ((data[: len(data) // 2], "Content"), (data[len(data) // 2 :], "TransferEnd")):
+            yield half
+            await self._process.requests_answered()
+            await self._process.ask(self.name, then, partial(asyncio.sleep, 0))
+
+    async def _mutate(self, method: str, stages: set[str], send: Effect[Any]) -> Any:
+        async def judged() -> Any:
+            self._world.laws.before_mutation(self.name, stages)
+            return await send()
+
+        return await self._process.ask(self.name, method, judged)
 
 
-class _Maintenance:
-    """Acknowledged at once: the topology half is another simulation."""
+class _Place(Place):
+    """A device whose Secrets never change."""
 
-    async def ask(self, _leaf: Leaf) -> bool:
-        return True
-
-    async def let_go(self, _leaf: Leaf) -> None:
-        return None
-
-
-@dataclass
-class Equipment:
-    """What every worker of the world has, the dead ones and the next one.
-
-    Attributes:
-        switches: by name of the device.
-        tell: hears of each call to a device, before and after it: serial number or name, method, side.
-    """
-
-    switches: dict[str, MemorySwitch]
-    tell: Tell
-    package: Package
-    spool: Path
-    journal: MemoryJournal
-
-    def ports(self, client: KubeClient, clock: JumpingClock) -> LeafPorts:
-        """Of one process."""
-        tokens = itertools.count(1)
-        gnoi: Any = DirectGnoi({f"{name}:9339": one for name, one in self.switches.items()}, point=self.tell)
-        netconf: Any = _Netconf(DirectNetconf(self.switches), self.tell)
-        return LeafPorts(
-            client=client,
-            clock=clock,
-            journal=self.journal,
-            gnoi=gnoi,
-            netconf=netconf,
-            spool=Spool(self.spool),
-            poll_s=POLL_S,
-            new_id=lambda: f"00000000-0000-4000-8000-{next(tokens):012d}",
-        )
-
-    def report_journal(self, world: AdmissionWorld, name: str) -> None:
-        """The device shows which journal serves it; a lost one keeps its id while something is open or the device is not quiet."""
-        tree = world.tree(DEVICES, name)
-        report, uid = tree["status"]["workerReport"]["journal"], tree["metadata"]["uid"]
-        found = {"id": self.journal.id, "sequence": self.journal.sequence_of(uid), "state": "Ready"}
-        lost = self.journal.state_for(uid, Reported(report["id"], report["sequence"])) != "Ready"
-        if lost and ("topologyLock" in tree["status"] or self._is_open(world, name)):
-            found = {**report, "state": "HistoryLost"}
-        elif lost:
-            # Seen quiet with nothing open: what was sent before is history, and another campaign may send it again.
-            with self.switches[name].change() as device:
-                device["gnoi"]["counted"] = []
-        if found != report:
-            world.change(DEVICES, name, "status", "workerReport", "journal", to=found)
-
-    def _is_open(self, world: AdmissionWorld, name: str) -> bool:
-        leaves = [leaf_of(tree) for _, tree in world.api.store.all(LEAVES)]
-        device = self.switches[name].read()
-        quiet = device["running"] == device["committed"] and not device["pending"] and device["autoAbort"] is None
-        return not quiet or any(leaf.device_name == name and not leaf.is_outcome_resolved for leaf in leaves)
+    async def reload(self) -> Material:
+        assert self.device is not None
+        endpoint: Any = SimpleNamespace(name=self.key.name)
+        target, made_for = GnoiTarget(self.key.name, 9339), (self.device.uid, self.device.generation)
+        self.material = Material(REVISION, DeviceSecrets("11", "12", ""), endpoint, target, made_for=made_for)
+        return self.material
 
 
 class Worker:
-    """One process.  `step` takes the leaves of one device as far as they go now."""
+    """One process; its caches are the store itself.
 
-    def __init__(self, client: KubeClient, equipment: Equipment, clock: JumpingClock) -> None:
-        self._client = client
-        self._equipment = equipment
-        self._lifecycle = Lifecycle(equipment.ports(client, clock))
+    Attributes:
+        sights, answers: all that it remembers from one step to the next.
+    """
 
-    async def step(self, device: str) -> None:
-        """Look at every leaf of the device.
-
-        Raises:
-            GitopsError: the next step looks again.
-        """
-
-        async def access(_leaf: Leaf) -> Access:
-            return self._access(device)
-
-        listed = await self._client.list_all(leaf_path(NAMESPACE))
-        for leaf in map(leaf_of, listed.items):
-            if leaf.device_name == device:
-                await self._lifecycle.step(access, namespace=NAMESPACE, name=leaf.name)
-
-    def _access(self, device: str) -> Access:
-        endpoint: Any = SimpleNamespace(name=device)
-        return Access(
-            runtime=Runtime(NAMESPACE, ACCOUNT, POD, "pod-uid", REVISION, has_current_secrets=True),
-            gnoi=GnoiTarget(device, 9339),
-            netconf=endpoint,
-            trust=Trust("11", "12", ""),
-            chassis=device,
-            maintenance=_Maintenance(),
-            opening=self._download,
+    def __init__(self, world: "RolloutWorld", journal_id: str, claims: Mapping[ClaimKey, Claim]) -> None:
+        self._world = world
+        self.process = process = Process(world, "worker")
+        self.journal = _MemoryJournal(process, journal_id, claims)
+        doubles: dict[str, Any] = {
+            "gnoi": _Sessions(
+                DirectGnoi({f"{name}:9339": one for name, one in world.switches.items()}), world, process
+            ),
+            "netconf": _Sessions(DirectNetconf(world.switches), world, process),
+            "sources": SimpleNamespace(download=_download),
+        }
+        self._equipment = Equipment(
+            client=process.client,
+            namespace=NAMESPACE,
+            who=Who(ACCOUNT, POD, "pod-uid"),
+            template_digest="",
+            secrets=SecretReader(process.client, namespace=NAMESPACE),
+            lease_namespace=NAMESPACE,
+            journal=self.journal,
+            spool=Spool(_folder() / "spool"),
+            new_id=world.new_uuid,
+            **doubles,
         )
+        self._executor = Executor(self._equipment)
+        self.sights, self.answers = self._executor._lifecycle._sights, self._executor._lifecycle._answers
 
-    @asynccontextmanager
-    async def _download(self) -> AsyncIterator[Download]:
-        data = self._equipment.package.path.read_bytes()
-
-        async def chunks() -> AsyncIterator[bytes]:
-            yield data
-
-        yield Download(len(data), chunks())
+    def duties(self, device: str) -> list[Effect[Any]]:
+        """A step of each leaf of the device, then its report and its Lease."""
+        world, store = self._world, self._world.api.store
+        cached = partial(store.get, DEVICES, (NAMESPACE, device))
+        key, secrets = NamespacedName(NAMESPACE, device), self._equipment.secrets
+        place = _Place(key, tree=cached, secrets=secrets, template_digest="")
+        taken = Taken(
+            lambda: tuple(map(leaf_of, world.leaves(device))),
+            lambda: has_begun(f"{device}-uid", [tree for _, tree in store.all(ROLLOUTS)]),
+        )
+        steps = [partial(self._executor.step, place, NamespacedName.of(leaf)) for leaf in world.leaves(device)]
+        lease = partial(let_go_of_forgotten, self._equipment, place)
+        return [*steps, Reporter(self._equipment, place, taken=taken).turn, lease]

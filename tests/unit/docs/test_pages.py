@@ -172,7 +172,7 @@ def test_the_list_of_faults_is_that_of_the_tests():
     known = catalogue((DOCS / "what-can-go-wrong.md").read_text(), done)
     faults = [id_ for id_ in known.ids if not id_.startswith("promise")]
     families = sorted({id_[0] for id_ in faults})
-    assert set(done["families"]) <= set(families)
+    assert set(done["families"]) <= {*families, *faults}
     for family in families:
         numbers = [int(id_[1:]) for id_ in faults if id_[0] == family]
         assert numbers == list(range(1, len(numbers) + 1)), f"family {family} has gaps"
