@@ -6,6 +6,7 @@ A path is a tuple of steps in the wire form of `fieldsV1`: `f:name` a member, `k
 
 import json
 from collections.abc import Iterable, Mapping
+from itertools import pairwise
 from json.encoder import encode_basestring
 from typing import Any, TypeAlias
 
@@ -32,12 +33,11 @@ def encode(paths: Iterable[Path]) -> dict[str, Any]:
     """The tree of `fieldsV1`; `.` marks an inner path that is a member itself."""
     tree: dict[str, Any] = {}
     members = sorted(paths)
-    inner = {path[:size] for path in members for size in range(1, len(path))}
-    for path in members:
+    for path, following in pairwise([*members, ()]):
         node = tree
         for step in path:
             node = node.setdefault(step, {})
-        if path in inner:
+        if following[: len(path)] == path:
             node["."] = {}
     return tree
 

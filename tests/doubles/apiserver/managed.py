@@ -121,7 +121,7 @@ def apply(
     merged = structure.merge(shape, live, config)
     claimed = writer.visible(structure.fields_of(shape, config))
     managed = {**managed, me: Entry(claimed, writer.version, writer.time)}
-    if last is not None and last.fields and last.version in writer.served:
+    if last is not None and not last.fields <= claimed and last.version in writer.served:
         merged = _prune(shape, merged, managed, last.fields)
     managed, _ = _take(shape, live, merged, managed, writer=writer, mine=me, force=force)
     own = claimed - STRIPPED

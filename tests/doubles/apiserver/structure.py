@@ -4,6 +4,8 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+import msgspec
+
 from tests.doubles.apiserver.fieldset import FieldSet, Path, Trie, compact, text
 from tests.doubles.apiserver.shapes import MissingKey, Shape, anything
 
@@ -202,6 +204,8 @@ def compare(shape: Shape, old: Any, new: Any) -> Comparison:
 
 
 def _compare(shape: Shape, old: Any, new: Any, path: Path, result: Comparison) -> None:
+    if same(old, new):
+        return
     if shape.kind == "untyped" and old is not _ABSENT and new is not _ABSENT:
         before, after = shape.resolved(old), shape.resolved(new)
         if before.kind != after.kind and old is not None and new is not None:
@@ -217,7 +221,7 @@ def _compare(shape: Shape, old: Any, new: Any, path: Path, result: Comparison) -
             result.added.add(path)
         elif new is _ABSENT:
             result.removed.add(path)
-        elif not same(old, new):
+        else:
             result.modified.add(path)
         return
     if shape.kind == "map":
@@ -255,11 +259,7 @@ def _compare_lists(shape: Shape, old: list[Any], new: list[Any], path: Path, res
 
 def copied(value: Any) -> Any:
     """A JSON tree of its own; many times faster than a copy of anything."""
-    if isinstance(value, dict):
-        return {name: copied(item) if isinstance(item, (dict, list)) else item for name, item in value.items()}
-    if isinstance(value, list):
-        return [copied(item) if isinstance(item, (dict, list)) else item for item in value]
-    return value
+    return msgspec.to_builtins(value)
 
 
 def same(one: Any, other: Any) -> bool:
