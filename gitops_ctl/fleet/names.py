@@ -17,6 +17,13 @@ TOPOLOGY: Final = "topology.cisco.vk/"
 OPERATIONS: Final = "operations.cisco.vk/"
 DISTRIBUTION: Final = "distribution.cisco.vk/"
 
+# Annotations of a rollout that its leaves inherit (6.2).
+TRACEPARENT: Final = "cisco.vk/traceparent"
+UPSTREAM_TRACEPARENT: Final = "cisco.vk/upstream-traceparent"
+TRACESTATE: Final = "cisco.vk/tracestate"
+TRACE_WINDOW_END: Final = "cisco.vk/trace-window-end"
+LIFECYCLE_ID: Final = "cisco.vk/lifecycle-id"
+
 # Labels (6.1).
 MANAGED: Final = "topology.cisco.vk/managed"  # label on a CiscoDevice, annotation on a Node and a leaf
 REGION: Final = "topology.kubernetes.io/region"

@@ -15,6 +15,8 @@ from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.identity import activation_child_name
 from gitops_ctl.fleet.leaf import Leaf, NetworkAuthority
 from gitops_ctl.fleet.node import NodeSeen
+from gitops_ctl.fleet.tracecontext import trace_context
+from gitops_ctl.fleet.trees import texts_at
 from gitops_ctl.rollout.campaignstate import CampaignState, Control
 from gitops_ctl.rollout.ledger_transitions import Acquisition
 from gitops_ctl.rollout.refusal import Reason, Refusal
@@ -93,6 +95,7 @@ class LeafPlan:
     def tree(self, *, device: Device | None = None, node: NodeSeen | None = None) -> JsonObject:
         """The object that is created.  Without a device or a Node, as for the tombstone of one that is gone, no worker is named."""
         campaign = self.campaign
+        inherited = trace_context(texts_at(campaign.tree, "metadata", "annotations"))
         owner: JsonObject = {
             "apiVersion": API_VERSION,
             "kind": names.ROLLOUT_KIND,
@@ -107,7 +110,7 @@ class LeafPlan:
                 "name": self.name,
                 "namespace": campaign.namespace,
                 "labels": {names.CAMPAIGN_UID: campaign.uid},
-                "annotations": {**self.binding(), **worker_binding(device, node)},
+                "annotations": {**inherited, **self.binding(), **worker_binding(device, node)},
                 "finalizers": [names.LEAF_FINALIZER],
                 "ownerReferences": [owner],
             },

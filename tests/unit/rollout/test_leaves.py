@@ -185,3 +185,34 @@ async def test_a_settled_leaf_keeps_its_names(bound: AdmissionWorld) -> None:
     bound.change(DEVICES, "edge-1", "status", "networkWorkerRevision", "podUID", to="pod-2")
 
     assert not await renewing(bound)
+
+
+PARENT = f"00-{'a1' * 16}-{'b2' * 8}-01"
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "is_copied"),
+    [
+        ("traceparent", PARENT, True),
+        ("traceparent", f"{PARENT}\n", False),
+        ("traceparent", PARENT.replace("a1", "00"), False),
+        ("upstream-traceparent", PARENT, True),
+        ("upstream-traceparent", PARENT.replace("b2", "00"), False),
+        ("tracestate", "ci=run-7, team@vendor=a", True),
+        ("tracestate", "no member", False),
+        ("tracestate", ",".join(f"k{number}={'v' * 200}" for number in range(3)), False),
+        ("trace-window-end", "2026-11-02T12:15:00Z", True),
+        ("trace-window-end", "soon", False),
+        ("lifecycle-id", "change-4711", True),
+        ("lifecycle-id", "\x1b[2J", False),
+        ("anything-else", "change-4711", False),
+    ],
+)
+def test_only_well_formed_trace_annotations_reach_the_leaf_and_bind_nothing(name, value, is_copied) -> None:
+    plain, key = a_plan(), f"cisco.vk/{name}"
+    campaign = dataclasses.replace(plain.campaign, tree={"metadata": {"annotations": {key: value}}})
+    traced = dataclasses.replace(plain, campaign=campaign)
+    leaf: Any = traced.tree()
+
+    assert leaf["metadata"]["annotations"] == plain.binding() | ({key: value} if is_copied else {})
+    assert plain.difference(leaf) == traced.difference(plain.tree()) == ""
