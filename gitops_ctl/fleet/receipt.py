@@ -17,6 +17,9 @@ CONTENT_BINDING: Final = "source-digest-install-claim-v1"
 PREPARING_STAGES: Final = ("Staging", "PrimaryInstall", "StandbyInstall")
 _FIRST_STAGES: Final = frozenset({"Staging", "PrimaryInstall"})
 
+_REQUEST_MEMBERS: Final = (
+    *("receiptHash", "planHash", "campaignUID", "controlRevision", "requestedBy", "requestedAt", "reason"),
+)
 _MEMBERS: Final = (
     *("protocolVersion", "upgradeUID", "deviceUID", "nodeUID", "physicalIdentity", "deviceGeneration", "campaignUID"),
     *("planHash", "managedProtocolVersion", "policyUID", "policyResourceVersion", "policyEpoch", "workerRevision"),
@@ -53,6 +56,11 @@ def receipt_hash_input(receipt: JsonObject) -> JsonObject:
         "receiptHash": "",
     }
     return without_empty(ordered(tree, _MEMBERS), keep=_ALWAYS)
+
+
+def invalidation_hash(request: JsonObject) -> str:
+    """The hash of a request to give a receipt up (section 12.5)."""
+    return sha256_of(ordered(request, _REQUEST_MEMBERS))
 
 
 def source_identity_hash(image_source: JsonObject) -> str:

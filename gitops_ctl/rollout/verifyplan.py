@@ -16,8 +16,10 @@ from gitops_ctl.fleet.health import conditions_hash_input
 from gitops_ctl.fleet.identity import canonical_identity, child_name, device_identity_hash, reservation_id
 from gitops_ctl.fleet.ledger import decode_ledger
 from gitops_ctl.fleet.policy import parse_policy, semantic_hash, structural_hash
-from gitops_ctl.fleet.receipt import receipt_hash, source_identity_hash
+from gitops_ctl.fleet.receipt import invalidation_hash, receipt_hash, source_identity_hash
 from gitops_ctl.fleet.trees import texts_at
+from gitops_ctl.rollout.activation import authorization_hash
+from gitops_ctl.rollout.intent import intent_hash
 from gitops_ctl.rollout.planhash import hash_and_size, ordered_snapshot, published_hash_input
 from gitops_ctl.rollout.verifysearch import explained
 
@@ -97,6 +99,23 @@ def _rollout(tree: JsonObject) -> Iterator[Finding]:
     yield compared(subject, "status.frozenPlan.encodedSizeBytes", int_at(frozen, "encodedSizeBytes"), size)
     yield from _targets(tree, subject)
     yield from _repeated(tree, subject)
+    yield from _intent_and_activation(tree, subject)
+
+
+def _intent_and_activation(tree: JsonObject, subject: str) -> Iterator[Finding]:
+    spec, frozen = object_at(tree, "spec"), object_at(tree, "status", "frozenPlan")
+    if said := text_at(tree, "status", "intentHash"):
+        devices = [
+            (text_at(one, "deviceUID"), int_at(one, "deviceGeneration")) for one in objects_at(frozen, "targets")
+        ]
+        policy = text_at(frozen, "policy", "semanticHash")
+        computed = intent_hash(object_at(spec, "plan"), semantic_hash=policy, devices=devices)
+        yield compared(subject, "status.intentHash", said, computed, "it is made of plan, policy and devices")
+    said, approval = text_at(tree, "status", "activation", "authorizationHash"), object_at(spec, "activationApproval")
+    if said and approval:
+        computed = authorization_hash(approval, campaign_uid=text_at(tree, "metadata", "uid"))
+        why = "spec.activationApproval is not what was taken up"
+        yield compared(subject, "status.activation.authorizationHash", said, computed, why)
 
 
 def _targets(tree: JsonObject, subject: str) -> Iterator[Finding]:
@@ -113,7 +132,7 @@ def _repeated(tree: JsonObject, subject: str) -> Iterator[Finding]:
     """What says the plan hash, or the policy of the first epoch, once more."""
     wanted = text_at(tree, "status", "frozenPlan", "hash")
     blocks = (("spec", "approval"), ("status", "approval"), ("spec", "activationApproval"), ("status", "activation"))
-    for path in blocks:
+    for path in (*blocks, ("spec", "preparationInvalidation")):
         said = text_at(tree, *path, "planHash")
         if said:
             yield compared(subject, f"{'.'.join(path)}.planHash", said, wanted, "it is the hash of another plan")
@@ -236,6 +255,9 @@ def _leaf(tree: JsonObject) -> Iterator[Finding]:
     if digest and wanted:
         yield compared(subject, "status.sourceDigest", digest, f"sha256:{wanted}", "the image is another")
     yield from _receipt(tree, subject)
+    if said := text_at(tree, "status", "preparedInvalidation", "requestHash"):
+        computed = invalidation_hash(object_at(tree, "status", "managerInvalidation"))
+        yield compared(subject, "status.preparedInvalidation.requestHash", said, computed, "it answers another request")
 
 
 def _receipt(tree: JsonObject, subject: str) -> Iterator[Finding]:

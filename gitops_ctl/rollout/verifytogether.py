@@ -50,8 +50,7 @@ def _around(rollout: JsonObject, trees: tuple[JsonObject, ...]) -> Iterator[Find
         for made in (leaf, activation):
             if made is not None:
                 yield from _with_leaf(rollout, target, made)
-        if leaf is not None and device is not None:
-            yield from _with_evidence(leaf, device)
+                yield from _with_evidence(made, device or {})
         if leaf is not None and activation is not None:
             yield from _with_activation(rollout, leaf, activation)
 

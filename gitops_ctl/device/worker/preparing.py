@@ -13,19 +13,16 @@ from gitops_ctl.device.worker.deadlines import install_deadline, is_over
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import Look, look
 from gitops_ctl.device.worker.settling import give_up
-from gitops_ctl.fleet.encoding import ordered, sha256_of, without_empty
+from gitops_ctl.fleet.encoding import sha256_of, without_empty
 from gitops_ctl.fleet.receipt import (
     CONTENT_BINDING,
     PREPARE_PROTOCOL,
     PREPARING_STAGES,
+    invalidation_hash,
     matches_target,
     receipt_hash,
     source_identity_hash,
     trust_identity_hash,
-)
-
-_REQUEST_MEMBERS = (
-    *("receiptHash", "planHash", "campaignUID", "controlRevision", "requestedBy", "requestedAt", "reason"),
 )
 
 
@@ -130,7 +127,7 @@ async def invalidate(work: Work) -> float:
         work.leaf = await work.desk.write(work.leaf, told)
         return work.ports.poll_s
     evidence: JsonObject = {
-        "requestHash": sha256_of(ordered(request, _REQUEST_MEMBERS)),
+        "requestHash": invalidation_hash(request),
         "nativeEvidenceHash": sha256_of(native_inventory(seen.running, seen.install.value)),
         "observedAt": to_rfc3339(work.now),
         "workerRevision": work.access.runtime.loaded_revision,

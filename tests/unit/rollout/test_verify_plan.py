@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.fleet.evidence import sample_hash
 from gitops_ctl.fleet.identity import activation_child_name, child_name, reservation_id
 from gitops_ctl.rollout.activation import authorization_hash
@@ -276,3 +277,32 @@ def test_objects_without_a_hash_have_no_finding_and_broken_ones_are_unknown():
     assert found.state is State.UNKNOWN
     (found,) = verified(rollout())
     assert (found.state, found.detail) == (State.UNKNOWN, "the rollout has no frozen plan")
+
+
+def test_the_intent_hash_is_recomputed():
+    tree = changed(frozen_world()["rollout"], "status", "intentHash", to=freeze(given(fleet(2))).intent_hash)
+    assert [one.state for one in verified(tree) if one.member == "status.intentHash"] == [State.SAME]
+    assert list(differing(verified(changed(tree, "status", "intentHash", to="sha256:0")))) == ["status.intentHash"]
+
+
+def test_the_hash_of_an_activation_that_was_taken_up_is_recomputed():
+    tree = prepared_campaign()
+    block = tree["spec"]["activationApproval"] = activation_approval(tree, prepared_leaves(tree))
+    tree["status"]["activation"] = {"authorizationHash": authorization_hash(block, campaign_uid="rollout-uid")}
+    assert differing(verified(tree)) == {}
+    block["notAfter"] = "2030-01-01T00:00:00Z"
+    assert list(differing(verified(tree))) == ["status.activation.authorizationHash"]
+
+
+def test_an_invalidation_of_another_plan_is_named():
+    tree = changed(published("plan-hash"), "spec", "preparationInvalidation", to={"planHash": "sha256:0"})
+    assert list(differing(verified(tree))) == ["spec.preparationInvalidation.planHash"]
+
+
+def test_the_hash_of_a_request_to_invalidate_is_recomputed():
+    leaf, request = frozen_world()["leaf"], {"reason": "window missed", "controlRevision": 1}
+    said = digest_bytes(b'{"controlRevision":1,"reason":"window missed"}')
+    leaf["status"] |= {"managerInvalidation": request, "preparedInvalidation": {"requestHash": said}}
+    assert differing(verified(leaf)) == {}
+    request["reason"] = "another"
+    assert list(differing(verified(leaf))) == ["status.preparedInvalidation.requestHash"]
