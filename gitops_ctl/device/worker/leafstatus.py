@@ -185,7 +185,8 @@ def ended(
     ready = Condition("Ready", "True" if is_good else "False", reason or phase, message)
     if not settled or not leaf.claims:
         return members | conditions(leaf, ready, now=now)
-    return members | conditions(leaf, ready, settled_condition(message), now=now)
+    verified = [Condition("Verified", "True", "Verified", message)] if phase == "Succeeded" else []
+    return members | conditions(leaf, ready, *verified, settled_condition(message), now=now)
 
 
 def settled_condition(message: str, *, reason: str = "OutcomeVerified") -> Condition:

@@ -22,6 +22,7 @@ async def test_a_switch_is_installed_activated_committed_and_its_leaf_succeeds(w
     assert (status["previousVersion"], status["validatedVersion"], status["runningVersion"]) == (OLD, NEW, NEW)
     assert world.stages == ["PrimaryActivation", "PrimaryInstall"]
     assert world.condition("DeviceMutationSettled")["status"] == "True"
+    assert world.condition("Verified")["status"] == "True"
     assert status["installCommit"]["state"] == "Committed"
     assert "requestedAt" in status["installCommit"]
     assert world.journal.open_claims("edge-1-uid") == ()
