@@ -196,27 +196,37 @@ async def test_both_planes_serve_a_real_switch_with_the_rights_that_the_manager_
         hall.worker("node", APP_ACCOUNT, control_plane.kubeconfig, tmp_path),
         hall.worker("network", NETWORK_ACCOUNT, control_plane.kubeconfig, tmp_path),
     ):
-        await until(hall.is_healthy, what="healthy by the gate's own reading", timeout_s=120)
-        node = await hall.node()
-        assert node["status"]["nodeInfo"]["machineID"] == hall.serial
-        assert node["status"]["allocatable"]["pods"] == "0"
-        await until(
-            lambda: _is(hall, "healthObservation", "acceptedNetwork"), what="a sample is accepted", timeout_s=60
-        )
-        sample = await hall.status("healthObservation", "acceptedNetwork")
-        assert sample["complete"], sample
+        await until(lambda: _logged(tmp_path / "node.log", "GC2132"), what="the policy is missed", timeout_s=120)
+        assert not await hall.is_healthy()
         # From here on the admission policies judge the planes and their manager, too.
         judged = Judged(
             namespace=hall.namespace, device=hall.name, manager=hall.name, app=APP_ACCOUNT, network=NETWORK_ACCOUNT
         )
         async with policing(control_plane, judged):
+            await _is_healthy_and_sampled(hall)
             await _is_preflighted(hall)
             await _takes_up_a_rotated_secret(hall)
     users = [f"system:serviceaccount:{hall.namespace}:{account}" for account in (APP_ACCOUNT, NETWORK_ACCOUNT)]
     seen = [entry for user in users for entry in audit_log.entries(user=user)]
     refused = [entry for entry in seen if entry.get("responseStatus", {}).get("code") == 403]
     assert seen
-    assert not [entry["requestURI"] for entry in refused if "/secrets/" not in entry["requestURI"]]
+    (probe,) = [entry["requestURI"] for entry in refused if "/secrets/" not in entry["requestURI"]]
+    assert probe.startswith(f"/api/v1/nodes/{hall.name}/status?")
+    assert "dryRun=All" in probe
+
+
+async def _logged(log: Path, text: str) -> bool:
+    return text in await asyncio.to_thread(log.read_text)
+
+
+async def _is_healthy_and_sampled(hall: WorkedHall) -> None:
+    await until(hall.is_healthy, what="healthy by the gate's own reading", timeout_s=120)
+    node = await hall.node()
+    assert node["status"]["nodeInfo"]["machineID"] == hall.serial
+    assert node["status"]["allocatable"]["pods"] == "0"
+    await until(lambda: _is(hall, "healthObservation", "acceptedNetwork"), what="a sample is accepted", timeout_s=60)
+    sample = await hall.status("healthObservation", "acceptedNetwork")
+    assert sample["complete"], sample
 
 
 async def _is_preflighted(hall: WorkedHall) -> None:

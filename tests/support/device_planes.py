@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.errors import Refused, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device.imagedownload import Download
 from gitops_ctl.device.journal import Journal
@@ -79,6 +79,7 @@ class Planes:
     Attributes:
         writes: requests of the workers that changed something, in their order, as (verb, path).
         reads: the same for Secrets that were read.
+        label_refusal: what admission, which the server in memory lacks, says to a worker that labels a Node; empty: it lets it in.
     """
 
     def __init__(self, world: DeviceWorld, folder: Path) -> None:
@@ -90,6 +91,7 @@ class Planes:
         self.writes: list[tuple[str, str]] = []
         self.secret_reads: list[str] = []
         self.refused = ""
+        self.label_refusal = "ValidatingAdmissionPolicy 'gitops-ctl-device-nodes' denied request: not labels"
         self.intervals = Intervals()
         self.rooms: dict[str, NetworkRoom | NodeRoom] = {}
         self.journal: Journal | None = None
@@ -206,6 +208,8 @@ class Planes:
     def _point(self, call: Call, side: Side) -> None:
         if self.refused and call.path.endswith(self.refused) and side == "before":
             raise Unavailable(f"{call.path} is away")
+        if self.label_refusal and call.path.startswith(NODES) and b'"labels"' in (call.body or b""):
+            raise Refused(self.label_refusal)
         if side == "after" and call.verb in WRITE_VERBS:
             self.writes.append((call.verb, call.path.partition("?")[0]))
         if side == "after" and "/secrets/" in call.path:

@@ -17,6 +17,7 @@ import aiohttp
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.moment import from_rfc3339
+from gitops_ctl.fleet.names import HOSTNAME
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.product import PRODUCT_MANAGER, put
@@ -143,12 +144,21 @@ class RealFleet:
         others["patch ciscodevices/status"] = others.get("patch ciscodevices/status", 0) - renewed
         return Rest(renewed, {n: c for n, c in others.items() if c}, share, rss_mib(pid), rss_mib(pid, peak=True))
 
+    async def _police_nodes(self) -> None:
+        """The real node plane works only under the policy of Nodes: it is bound again, for those of the first namespace."""
+        wanted = ("ValidatingAdmissionPolicyBinding", "gitops-ctl-device-nodes")
+        (binding,) = [one for one in self.site.chart() if (one["kind"], one["metadata"]["name"]) == wanted]
+        selector = {"matchExpressions": [{"key": HOSTNAME, "operator": "In", "values": _with_switches(self.site)}]}
+        spec = {**binding["spec"], "matchResources": {"objectSelector": selector}}
+        await self.made.client.create(_BINDINGS, {**binding, "spec": spec})
+
     async def start_workers(self, family: Family, folder: Path, *, log: Sequence[str]) -> dict[str, str]:
         """The real planes of the first namespace; where each tells its metrics."""
         namespace, metrics = self.site.spaces[0], {plane: free_address() for plane in PLANES}
         options = {plane: (f"--metrics-address={metrics[plane]}", *log) for plane in PLANES}
         place = Workplace(namespace, folder, {"PYTHONDONTWRITEBYTECODE": ""}, options)
         self._workers[namespace].answers = False
+        await self._police_nodes()
         for plane in PLANES:
             pod = await worker_pod(self.made.client, namespace=namespace, plane=plane)
             kubeconfig = await pod_kubeconfig(
@@ -221,10 +231,13 @@ async def on_real_server(report: Report, made: World, *, site: Site, window_s: f
         await made.stop_manager()
 
 
+def _with_switches(site: Site) -> list[str]:
+    return [tree["metadata"]["name"] for tree in site.devices() if tree["metadata"]["namespace"] == site.spaces[0]]
+
+
 async def _switched_on(family: Family, folder: Path, site: Site) -> dict[str, Any]:
-    names = [tree["metadata"]["name"] for tree in site.devices() if tree["metadata"]["namespace"] == site.spaces[0]]
     ready = folder / "switches-ready.json"
-    job = {"folder": str(folder), "names": names, "ready": str(ready)}
+    job = {"folder": str(folder), "names": _with_switches(site), "ready": str(ready)}
     await asyncio.to_thread(_written, folder / "switches.json", job)
     argv = (sys.executable, "-m", "tools.bench.switches", str(folder / "switches.json"))
     await family.spawn(ProcessSpec("switches", argv, folder / "switches.log"))

@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.device import reads
+from gitops_ctl.device.worker.confinement import Confinement
 from gitops_ctl.device.worker.material import Material
 from gitops_ctl.device.worker.nodestatus import NodeLook, failed_look, node_tree, writer_problem
 from gitops_ctl.device.worker.pace import Duty
@@ -32,8 +33,9 @@ LEASE_DURATION_S: Final = 40
 class NodeUnit:
     """The Node of one device."""
 
-    def __init__(self, served: Served, place: Place, *, netconf: NetconfSessions) -> None:
+    def __init__(self, served: Served, place: Place, *, netconf: NetconfSessions, confinement: Confinement) -> None:
         self.place = place
+        self._confinement = confinement
         self._served = served
         self._netconf = netconf
         self._bound = ""
@@ -87,6 +89,7 @@ class NodeUnit:
         if node is None or writer_problem(node, device_uid=device.uid, pod_uid=self._served.who.pod_uid):
             self._bound = ""
             return min(intervals.worker_poll_s, intervals.heartbeat_s)
+        await self._confinement.require(path)
         material, look = await self._look()
         # The Node again: the look may have taken its time, and a condition keeps the time of its last change.
         node = await self._served.client.get(path)
@@ -160,6 +163,7 @@ class NodeRoom:
     def __init__(self, served: Served, *, netconf: NetconfSessions, timing: Timing | None = None) -> None:
         self._served = served
         self._netconf = netconf
+        self._confinement = Confinement(served.client)
         self._devices = Informer(
             served.client, DEVICE, trim=without_managers, namespace=served.namespace, timing=timing
         )
@@ -205,7 +209,7 @@ class NodeRoom:
             del self._units[key]
         for key in sorted(devices - set(self._tasks.keys)):
             place = self._served.place(key, tree=self._tree_of(key))
-            self._units[key] = NodeUnit(self._served, place, netconf=self._netconf)
+            self._units[key] = NodeUnit(self._served, place, netconf=self._netconf, confinement=self._confinement)
             self._tasks.start(key, self._units[key].run(), name=f"node {key}")
 
     def _tree_of(self, key: NamespacedName) -> Callable[[], JsonObject | None]:

@@ -4,6 +4,8 @@ from datetime import datetime, timedelta
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from gitops_ctl.device.worker.place import Intervals
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import device_of
@@ -38,6 +40,21 @@ def test_both_planes_together_make_a_new_device_ready(tmp_path: Path) -> None:
         assert problem == ""
         assert sample["complete"]
         assert sample["producerRevision"] == report["observedRevision"]
+
+    in_planes(tmp_path, story)
+
+
+@pytest.mark.parametrize("answer", ["", "a webhook denied the request"], ids=["let in", "refused by another"])
+def test_no_node_is_written_until_the_policy_keeps_the_worker_from_its_labels(tmp_path: Path, answer: str) -> None:
+    async def story(planes: Planes) -> None:
+        in_force, planes.label_refusal = planes.label_refusal, answer
+        await planes.switch()
+        await planes.node()
+        await planes.world.clock.sleep(120)
+        assert planes.writes == []
+        planes.label_refusal = in_force
+        await planes.network()
+        await planes.world.ready()
 
     in_planes(tmp_path, story)
 

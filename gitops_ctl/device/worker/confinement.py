@@ -1,0 +1,52 @@
+"""Proof that admission confines the node plane to the status of its Nodes (rollouts.md, section 18.3).
+
+The right on `nodes/status` also lets labels be written, and labels say where a device is.  The manager cannot try that with a worker's token, so
+the worker does, by dry runs, before it writes its first Node.  Until then no device becomes healthy through it.
+"""
+
+import asyncio
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.kube.transport import KubeClient
+
+_POLICY: Final = "gitops-ctl-device-nodes"
+_HARMLESS: Final[JsonObject] = {"status": {"capacity": {"pods": "0"}}}
+_SMUGGLED: Final[JsonObject] = {**_HARMLESS, "metadata": {"labels": {"gitops-ctl.dev/admission-probe": "true"}}}
+
+
+class Confinement:
+    """The proof of one process: made once, with whichever Node is bound to it first."""
+
+    def __init__(self, client: KubeClient) -> None:
+        self._client = client
+        self._turn = asyncio.Lock()
+        self._is_proven = False
+
+    async def require(self, node_path: str) -> None:
+        """Return when a write of the status was let in, and the same with a label was refused by the policy.
+
+        Raises:
+            GitopsError: it is not so, or not known.
+        """
+        async with self._turn:
+            if not self._is_proven:
+                await self._prove(node_path)
+                self._is_proven = True
+
+    async def _prove(self, node_path: str) -> None:
+        await self._client.patch_merge(node_path, _HARMLESS, dry_run=True, subresource="status")
+        try:
+            await self._client.patch_merge(node_path, _SMUGGLED, dry_run=True, subresource="status")
+            answer = "was let in"
+        except Refused as error:
+            if _POLICY in error.message and "not labels" in error.message:
+                return
+            answer = f"got another answer: {error.message}"
+        raise BlockedError(
+            f"a label in this worker's write of a Node's status has to be refused and {answer}",
+            code=ErrorCode.ADMISSION_UNPROVEN,
+            subject=f"ValidatingAdmissionPolicy/{_POLICY}",
+        )
