@@ -15,12 +15,12 @@ from typing import TYPE_CHECKING, Any, Final, Literal, TypeVar
 import click
 
 from gitops_ctl.cli.deviceoptions import Network
+from gitops_ctl.cli.working import work_until
 from gitops_ctl.core.memory import forbid_core_dumps
 from gitops_ctl.core.process import asked_to_end
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.kube.looplag import watch_lag
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.telemetry.devicemetrics import DeviceMetrics
 from gitops_ctl.telemetry.endpoints import Endpoints, health_app, metrics_app
@@ -176,23 +176,8 @@ async def run_worker(settings: Settings) -> int:
                     pod=served.who.pod_name,
                     **endpoints.addresses,
                 )
-                await _until(asked, room, client, metrics)
+                await work_until(asked, room, clock=client.clock, observe_lag=metrics.loop_lag_seconds.observe)
     return 0
-
-
-async def _until(
-    asked: asyncio.Event, room: "NetworkRoom | NodeRoom", client: KubeClient, metrics: DeviceMetrics
-) -> None:
-    working = asyncio.create_task(room.run(), name="room")
-    lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
-    ending = asyncio.create_task(asked.wait(), name="signal")
-    await asyncio.wait({working, ending}, return_when=asyncio.FIRST_COMPLETED)
-    room.stop()
-    ending.cancel()
-    try:
-        await working
-    finally:
-        lag.cancel()
 
 
 def _apps(

@@ -12,8 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of, listed
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
-from gitops_ctl.fleet.leaf import Leaf, unused
-from gitops_ctl.rollout.activation import PREPARE_ONLY
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf, unused
 from gitops_ctl.rollout.campaignstate import Control, control_of
 from gitops_ctl.rollout.control import CANARY_RESUME
 

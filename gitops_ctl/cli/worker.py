@@ -16,10 +16,10 @@ import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.deviceworker import device
+from gitops_ctl.cli.working import work_until
 from gitops_ctl.core.memory import forbid_core_dumps
 from gitops_ctl.core.process import asked_to_end, replica_identity
 from gitops_ctl.kube.config import load_cluster
-from gitops_ctl.kube.looplag import watch_lag
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.telemetry.endpoints import Endpoints, health_app, metrics_app
 from gitops_ctl.telemetry.logs import configure_logs, logger
@@ -141,16 +141,7 @@ async def run_worker(settings: Settings) -> int:
         room = WorkerRoom(make_ports(own, settings, metrics), namespace=settings.namespace)
         async with Endpoints(_apps(settings, room, metrics)) as endpoints:
             log.info("working", namespace=settings.namespace, identity=settings.identity, **endpoints.addresses)
-            working = asyncio.create_task(room.run(), name="room")
-            lag = asyncio.create_task(watch_lag(own.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
-            ending = asyncio.create_task(asked.wait(), name="signal")
-            await asyncio.wait({working, ending}, return_when=asyncio.FIRST_COMPLETED)
-            room.stop()
-            ending.cancel()
-            try:
-                await working
-            finally:
-                lag.cancel()
+            await work_until(asked, room, clock=own.clock, observe_lag=metrics.loop_lag_seconds.observe)
     return 0
 
 

@@ -18,6 +18,8 @@ FAILED: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "Rol
 SUCCEEDED: Final = frozenset({"Succeeded", "Prepared", "PreparedInvalidated", "StagedForNextBoot"})
 TERMINAL: Final = FAILED | SUCCEEDED
 
+PREPARE_ONLY: Final = "PrepareOnly"
+
 STAGES: Final = (
     *("Staging", "PrimaryInstall", "StandbyInstall", "StandbyActivation", "PrimaryActivation", "RollbackActivation"),
 )
@@ -448,3 +450,9 @@ def _recovery(tree: JsonObject | None) -> ManagerRecovery | None:
         commit=text_at(tree, "commit"),
         recorded_at=moment_at(tree, "recordedAt"),
     )
+
+
+def leaf_path(namespace: str, name: str = "") -> str:
+    """Where the API server has that leaf, or the leaves of the namespace."""
+    folder = f"/apis/{names.OPERATIONS_GROUP}/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades"
+    return f"{folder}/{name}" if name else folder

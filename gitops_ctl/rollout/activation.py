@@ -14,7 +14,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, object_at,
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.encoding import ordered, sha256_of
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf
 from gitops_ctl.fleet.receipt import matches_target, receipt_problem, source_identity_hash
 from gitops_ctl.fleet.trees import moment_at
 from gitops_ctl.rollout.approval import REVOKED
@@ -23,7 +23,6 @@ from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.leafplan import Activation
 from gitops_ctl.rollout.targets import Target, image_source
 
-PREPARE_ONLY: Final = "PrepareOnly"
 INVALID: Final = "ActivationAuthorizationInvalid"
 AUTHORIZED: Final = "ActivationAuthorized"
 _MEMBERS: Final = ("planHash", "receipts", "notBefore", "notAfter")

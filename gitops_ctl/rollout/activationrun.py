@@ -13,8 +13,8 @@ from typing import Final
 from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, objects_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.identity import activation_child_name
-from gitops_ctl.fleet.leaf import Leaf
-from gitops_ctl.rollout.activation import AUTHORIZED, INVALID, PREPARE_ONLY, ActivationState, judge_activation
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf
+from gitops_ctl.rollout.activation import AUTHORIZED, INVALID, ActivationState, judge_activation
 from gitops_ctl.rollout.authority import Block
 from gitops_ctl.rollout.campaignstate import CampaignState
 from gitops_ctl.rollout.leafplan import Activation

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from gitops_ctl.core.errors import GitopsError, ReplyLost, TransientError
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.kube.answers import AlreadyExists
 from gitops_ctl.rollout.budgets import Budgets
@@ -23,7 +23,6 @@ from gitops_ctl.rollout.leafplan import (
     account_of,
     acquisition_from,
     control_patch,
-    leaf_path,
 )
 from gitops_ctl.rollout.ledger_arithmetic import reserve
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped

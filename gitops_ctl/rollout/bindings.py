@@ -7,9 +7,9 @@ changes.  A leaf whose admission is Settled keeps what it had.
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device, device_of
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.node import NodeSeen, node_of
-from gitops_ctl.rollout.leafplan import leaf_path, worker_binding
+from gitops_ctl.rollout.leafplan import worker_binding
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.ports import Ports, node_path

@@ -14,7 +14,7 @@ from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, object_at
 from gitops_ctl.core.moment import to_rfc3339
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.names import CAMPAIGN_UID
 from gitops_ctl.rollout.activationrun import PREPARATION, run_of, unplanned
 from gitops_ctl.rollout.admission import admit
@@ -35,7 +35,7 @@ from gitops_ctl.rollout.fence import Revocation, fence_every
 from gitops_ctl.rollout.fenceup import NOT_FENCED, POLICY_CHANGED, SOURCE_CHANGED, FenceUp, standing_fence
 from gitops_ctl.rollout.invalidation import invalidate
 from gitops_ctl.rollout.leafcontrol import push_control
-from gitops_ctl.rollout.leafplan import LeafPlan, account_of, leaf_path
+from gitops_ctl.rollout.leafplan import LeafPlan, account_of
 from gitops_ctl.rollout.ports import Ports
 from gitops_ctl.rollout.preflight import before_approval
 from gitops_ctl.rollout.progress import (

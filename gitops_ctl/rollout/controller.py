@@ -13,7 +13,7 @@ from gitops_ctl.core.conditions import condition_of, cut
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, text_at
-from gitops_ctl.fleet.leaf import leaf_of, retained
+from gitops_ctl.fleet.leaf import leaf_of, leaf_path, retained
 from gitops_ctl.fleet.names import CAMPAIGN_UID, LEAF_FINALIZER, ROLLOUT_FINALIZER
 from gitops_ctl.kube.events import Emit, EventKind
 from gitops_ctl.rollout.activation import INVALID
@@ -24,7 +24,7 @@ from gitops_ctl.rollout.campaignpass import CampaignPass, Passed
 from gitops_ctl.rollout.campaignstate import campaign_state
 from gitops_ctl.rollout.control import judge_control
 from gitops_ctl.rollout.fence import release_target
-from gitops_ctl.rollout.leafplan import LeafPlan, leaf_path
+from gitops_ctl.rollout.leafplan import LeafPlan
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerSize, swap
 from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.planning import PLANNING_FAILED, PlanningPorts, plan_rollout

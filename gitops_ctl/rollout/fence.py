@@ -14,11 +14,11 @@ from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, ReplyLos
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.device import device_of
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.kube.answers import AlreadyExists, NamespaceMissing
 from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.leafplan import LeafPlan, acquisition_from, control_patch, leaf_path
+from gitops_ctl.rollout.leafplan import LeafPlan, acquisition_from, control_patch
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ledger_transitions import Acquisition, acquisition_of, revoke
 from gitops_ctl.rollout.lock import acquisition_in, device_path

@@ -12,10 +12,10 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.device import Device, device_of
 from gitops_ctl.fleet.evidence import Rules, accepted_problem, authority_of, is_authority_current
-from gitops_ctl.fleet.leaf import Leaf, NetworkAuthority, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, NetworkAuthority, leaf_of, leaf_path
 from gitops_ctl.fleet.ledger import Ledger
 from gitops_ctl.rollout.campaignstate import CampaignState
-from gitops_ctl.rollout.leafplan import Activation, LeafPlan, acquisition_from, authority_tree, leaf_path
+from gitops_ctl.rollout.leafplan import Activation, LeafPlan, acquisition_from, authority_tree
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ledger_transitions import Acquisition
 from gitops_ctl.rollout.ledger_transitions import grant as grant_record

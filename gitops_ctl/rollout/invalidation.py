@@ -10,11 +10,9 @@ from typing import Final
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
-from gitops_ctl.rollout.activation import PREPARE_ONLY
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf, leaf_of, leaf_path
 from gitops_ctl.rollout.authority import Block
 from gitops_ctl.rollout.campaignstate import CampaignState
-from gitops_ctl.rollout.leafplan import leaf_path
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ports import Ports
 

@@ -3,9 +3,9 @@
 import asyncio
 from collections.abc import Iterable
 
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.leafplan import control_patch, leaf_path
+from gitops_ctl.rollout.leafplan import control_patch
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ports import Ports
 

@@ -13,7 +13,7 @@ from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.identity import activation_child_name
-from gitops_ctl.fleet.leaf import Leaf, NetworkAuthority
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf, NetworkAuthority, leaf_path
 from gitops_ctl.fleet.node import NodeSeen
 from gitops_ctl.fleet.tracecontext import trace_context
 from gitops_ctl.fleet.trees import texts_at
@@ -24,7 +24,6 @@ from gitops_ctl.rollout.targets import Target, image_source
 
 API_VERSION: Final = f"{names.OPERATIONS_GROUP}/v1alpha1"
 CONTROL_REASON: Final = "CampaignControl"
-PREPARE_ONLY: Final = "PrepareOnly"
 
 _WORKER_BINDING: Final = (
     *(names.APP_WORKER_USERNAME, names.APP_WORKER_POD_NAME, names.APP_WORKER_POD_UID),
@@ -219,12 +218,6 @@ class LeafPlan:
             "controlRevision": campaign.control.revision,
             "updatedAt": to_rfc3339(now),
         }
-
-
-def leaf_path(namespace: str, name: str = "") -> str:
-    """Where the API server has that leaf, or the leaves of the namespace."""
-    folder = f"/apis/{API_VERSION}/namespaces/{namespace}/iosxesoftwareupgrades"
-    return f"{folder}/{name}" if name else folder
 
 
 def worker_binding(device: Device | None, node: NodeSeen | None) -> dict[str, str]:

@@ -12,7 +12,7 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.device import Device, device_of
-from gitops_ctl.fleet.leaf import leaf_of
+from gitops_ctl.fleet.leaf import leaf_of, leaf_path
 from gitops_ctl.fleet.node import NodeSeen, node_of
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.fleet.strict import Malformed
@@ -20,7 +20,6 @@ from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.rollout.bootstrap import BoundPolicy
 from gitops_ctl.rollout.fleetlook import FleetLook
 from gitops_ctl.rollout.freeze import FreezeInput, FreezeProblem, Frozen, freeze, planning_digest
-from gitops_ctl.rollout.leafplan import leaf_path
 from gitops_ctl.rollout.lock import device_path
 from gitops_ctl.rollout.planned import plan_of
 from gitops_ctl.rollout.ports import node_path

@@ -9,7 +9,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.fleet.device import Device, device_of
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.node import node_of
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.transport import KubeClient
@@ -18,7 +18,7 @@ from gitops_ctl.rollout.campaignstate import CampaignState, campaign_state
 from gitops_ctl.rollout.epochs import PolicySeen
 from gitops_ctl.rollout.fleetlook import Ages, FleetLook
 from gitops_ctl.rollout.freeze import history_is_lost
-from gitops_ctl.rollout.leafplan import API_VERSION, leaf_path
+from gitops_ctl.rollout.leafplan import API_VERSION
 from gitops_ctl.rollout.ledger_store import LedgerAt, LedgerSize, LedgerStore, config_map_path
 from gitops_ctl.rollout.lock import DeviceLocks, device_path
 from gitops_ctl.rollout.sources import SourceSecret

@@ -17,14 +17,12 @@ from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.splice import SpliceRefused, documents_in
 from gitops_ctl.fleet.device import Device, Preflight
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.names import CAMPAIGN_UID
 from gitops_ctl.forge.wanted import WantedProposal, asked_of, is_watched, proposal_tree, withdrawn
 from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.activation import PREPARE_ONLY
 from gitops_ctl.rollout.campaignstate import CampaignState, campaign_state
-from gitops_ctl.rollout.leafplan import leaf_path
 from gitops_ctl.rollout.ledger_store import FIELD_MANAGER
 from gitops_ctl.rollout.ports import rollout_path
 from gitops_ctl.rollout.proposals import PURPOSES, Place, Seen, approval_due, proposal_name, wanted_proposals

@@ -13,11 +13,10 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.core.moment import from_rfc3339
 from gitops_ctl.documents.splice import Edit
 from gitops_ctl.fleet.device import Preflight
-from gitops_ctl.fleet.leaf import Leaf, unused
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf, unused
 from gitops_ctl.fleet.names import ROLLOUT_KIND
 from gitops_ctl.fleet.receipt import receipt_problem
 from gitops_ctl.forge.wanted import WantedProposal
-from gitops_ctl.rollout.activation import PREPARE_ONLY
 from gitops_ctl.rollout.campaignstate import CampaignState, control_of
 from gitops_ctl.rollout.leafplan import API_VERSION
 from gitops_ctl.rollout.progress import Phase

@@ -17,7 +17,6 @@ from gitops_ctl.device import preflightchecks
 from gitops_ctl.device.journalrecords import Claim, Step
 from gitops_ctl.device.worker import leafstatus
 from gitops_ctl.device.worker.deadlines import window_problem
-from gitops_ctl.device.worker.decision import PREPARE_ONLY
 from gitops_ctl.device.worker.history import history_problem
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, MARKERS, claim_of, key_of
 from gitops_ctl.device.worker.leafwork import Work
@@ -26,7 +25,7 @@ from gitops_ctl.device.worker.observing import third_version_problem
 from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.evidence import is_authority_current
 from gitops_ctl.fleet.gate import Gate, bindings_of, gate_of
-from gitops_ctl.fleet.leaf import ACTIVATIONS, Leaf
+from gitops_ctl.fleet.leaf import ACTIVATIONS, PREPARE_ONLY, Leaf
 from gitops_ctl.fleet.receipt import matches_target
 
 _ENDED_PODS: Final = ("Succeeded", "Failed")

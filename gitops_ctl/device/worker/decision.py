@@ -10,9 +10,8 @@ from enum import StrEnum
 from gitops_ctl.core.jsonvalue import bool_at, text_at
 from gitops_ctl.device.worker.leafstatus import last_stage
 from gitops_ctl.fleet.gate import VERIFIED_BY_HAND, Gate
-from gitops_ctl.fleet.leaf import STAGES, Leaf
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, STAGES, Leaf
 
-PREPARE_ONLY = "PrepareOnly"
 NO_REBOOT = "NoReboot"
 
 

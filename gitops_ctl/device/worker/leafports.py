@@ -5,7 +5,6 @@ A process hands in its clients; tests hand in a server and switches in memory, a
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass, field
 from typing import NamedTuple, Protocol, TypeAlias
 
@@ -14,17 +13,11 @@ from gitops_ctl.device.gnoi import SoftwareSessions
 from gitops_ctl.device.gnoitarget import GnoiTarget
 from gitops_ctl.device.journal import Journal
 from gitops_ctl.device.login import Endpoint
-from gitops_ctl.device.netconf import NetconfSession
 from gitops_ctl.device.spool import Opening, Spool
+from gitops_ctl.device.worker.place import NetconfSessions
 from gitops_ctl.fleet.gate import Runtime
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.kube.transport import KubeClient
-
-
-class NetconfSessions(Protocol):
-    """Opens NETCONF sessions."""
-
-    def session(self, endpoint: Endpoint) -> AbstractAsyncContextManager[NetconfSession]: ...
 
 
 class Maintenance(Protocol):

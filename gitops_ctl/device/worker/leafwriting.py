@@ -12,22 +12,15 @@ from gitops_ctl.core.errors import Conflict
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device, device_of
-from gitops_ctl.fleet.leaf import Leaf, leaf_of
+from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.node import NodeSeen, node_of
 from gitops_ctl.kube.transport import KubeClient
 
-_LEAVES: Final = f"/apis/{names.OPERATIONS_GROUP}/v1alpha1/namespaces"
 _DEVICES: Final = f"/apis/{names.GROUP}/v1alpha1/namespaces"
 _ROUNDS: Final = 4
 
 Facts: TypeAlias = Callable[[Leaf], JsonObject]
 """Makes the members from the leaf as it stands."""
-
-
-def leaf_path(namespace: str, name: str = "") -> str:
-    """Where the API server has the leaf, or the leaves of the namespace."""
-    folder = f"{_LEAVES}/{namespace}/iosxesoftwareupgrades"
-    return f"{folder}/{name}" if name else folder
 
 
 class LeafDesk:

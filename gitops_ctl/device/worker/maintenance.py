@@ -18,7 +18,7 @@ from gitops_ctl.device.worker.place import Equipment, Place
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device, LeaseRef, MaintenanceSession, OperationRef, device_of
 from gitops_ctl.fleet.identity import device_key, mutation_lease_name
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, leaf_path
 from gitops_ctl.fleet.trees import moment_at, texts_at
 from gitops_ctl.kube.lease import micro_time
 
@@ -168,9 +168,7 @@ async def _is_forgotten(equipment: Equipment, lease: JsonObject, holder: str) ->
     )
     if not (namespace and name and uid) or holder != f"{names.HOLDER_UPGRADE}{uid}":
         return False
-    found = await equipment.client.find(
-        f"/apis/{names.OPERATIONS_GROUP}/v1alpha1/namespaces/{namespace}/iosxesoftwareupgrades/{name}"
-    )
+    found = await equipment.client.find(leaf_path(namespace, name))
     return found is None or text_at(found, "metadata", "uid") != uid
 
 
