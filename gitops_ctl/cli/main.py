@@ -6,7 +6,6 @@ an error too, so that 2 keeps its one meaning.
 
 import gc
 import importlib
-import importlib.util
 import os
 import sys
 from collections.abc import Mapping, Sequence
@@ -70,7 +69,7 @@ class LazyGroup(click.Group):
     """Knows its commands by name and imports a module when its command is asked for."""
 
     def list_commands(self, ctx: click.Context) -> list[str]:
-        return [name for name, (target, _) in COMMANDS.items() if _is_there(target)]
+        return list(COMMANDS)
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         if cmd_name not in self.list_commands(ctx):
@@ -141,8 +140,3 @@ def _imported(module: str) -> ModuleType:
     finally:
         gc.freeze()
         gc.enable()
-
-
-def _is_there(target: str) -> bool:
-    """Whether this build has the module of a command."""
-    return importlib.util.find_spec(target.partition(":")[0]) is not None
