@@ -12,7 +12,7 @@ import click
 
 from gitops_ctl.api.names import WORKER_GROUP
 from gitops_ctl.cli.findings import FORMS, Findings, write_findings
-from gitops_ctl.cli.topologyoptions import check_options
+from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
@@ -237,7 +237,7 @@ def _nodes_in(file: Path | None) -> Nodes | None:
     """None when Nodes are not asked for."""
     if file is None:
         return None
-    from gitops_ctl.cli.topologyfiles import objects_in  # noqa: PLC0415
+    from gitops_ctl.cli.topology.files import objects_in  # noqa: PLC0415
 
     return _by_name(objects_in(file, kind="Node"))
 

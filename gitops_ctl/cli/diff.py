@@ -7,7 +7,7 @@ from typing import Final
 
 import click
 
-import gitops_ctl.cli.rolloutrules
+import gitops_ctl.cli.rollout.rules
 import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
@@ -17,9 +17,9 @@ from gitops_ctl.cli.connection import Target, cluster_options, connected, requir
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import Format, Result, Table, clean, output_option, write_result
-from gitops_ctl.cli.topologyfindings import live_findings
-from gitops_ctl.cli.topologyoptions import check_options
-from gitops_ctl.cli.topologyrules import register_scheduling
+from gitops_ctl.cli.topology.findings import live_findings
+from gitops_ctl.cli.topology.options import check_options
+from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName

@@ -14,9 +14,9 @@ from gitops_ctl.cli.connection import Target, cluster_options, connected, run_as
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
-from gitops_ctl.cli.rolloutexplain import rollout
+from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.switches import OPERATION, operation_facts
-from gitops_ctl.cli.topologyexplain import node, queue
+from gitops_ctl.cli.topology.explain import node, queue
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of

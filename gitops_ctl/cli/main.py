@@ -43,7 +43,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     ),
     "manager": ("gitops_ctl.cli.manager:manager", "Run the controllers."),
     "plan": (
-        "gitops_ctl.cli.topologyplan:plan",
+        "gitops_ctl.cli.topology.plan_command:plan",
         "Say what a commit would do to scheduling, and what a rollout would do.",
     ),
     "propose": ("gitops_ctl.cli.propose:propose", "Ask once more for a pull request that was declined or reverted."),
@@ -52,7 +52,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "resume": ("gitops_ctl.cli.control:resume", "Let a suspended source or sync go on."),
     "rights": ("gitops_ctl.cli.rights:rights", "Print the least rights that the account of a Sync needs."),
     "rollout": (
-        "gitops_ctl.cli.rolloutcommand:rollout",
+        "gitops_ctl.cli.rollout.command:rollout",
         "Prepare what you sign for a software rollout: pause, resume, cancel, activate, invalidate, recover.",
     ),
     "status": ("gitops_ctl.cli.status:status", "Show sources and syncs, what they wait for and what was refused."),

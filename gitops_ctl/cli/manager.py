@@ -16,7 +16,7 @@ from typing import Any, Protocol
 
 import click
 
-import gitops_ctl.cli.rolloutrules
+import gitops_ctl.cli.rollout.rules
 import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
 from gitops_ctl.api.compat import require_fields
 from gitops_ctl.api.crd import crd_of
@@ -26,10 +26,10 @@ from gitops_ctl.cli.deviceoptions import device_options
 from gitops_ctl.cli.measure import MeasuredGit, measure_rollouts, measure_scheduling, refresher
 from gitops_ctl.cli.pullcheck import pull_child
 from gitops_ctl.cli.revisions import RevisionReader
-from gitops_ctl.cli.rolloutfleet import ManagedFleet
-from gitops_ctl.cli.rolloutoptions import rollout_options
-from gitops_ctl.cli.topologyoptions import topology_options
-from gitops_ctl.cli.topologyrules import register_scheduling
+from gitops_ctl.cli.rollout.fleet import ManagedFleet
+from gitops_ctl.cli.rollout.options import rollout_options
+from gitops_ctl.cli.topology.options import topology_options
+from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.cni.proposals_reading import ProposalDesk
 from gitops_ctl.cni.room import Options as SwitchOptions
 from gitops_ctl.cni.room import SwitchRoom
@@ -52,8 +52,8 @@ from gitops_ctl.kube.informer import Timing
 from gitops_ctl.kube.lease import Leader, LeaseTiming
 from gitops_ctl.kube.looplag import watch_lag
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.bootstrap import bind
 from gitops_ctl.rollout.controller import Intervals
+from gitops_ctl.rollout.ledger.bootstrap import bind
 from gitops_ctl.rollout.room import Options as RolloutOptions
 from gitops_ctl.rollout.room import RolloutRoom
 from gitops_ctl.scheduling.options import Options as TopologyOptions

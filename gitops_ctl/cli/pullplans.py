@@ -5,14 +5,14 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.cli.pulltopology import topology_plans
-from gitops_ctl.cli.rolloutforecast import forecast_text
-from gitops_ctl.cli.rolloutplan import foreseen
-from gitops_ctl.cli.rolloutworld import world_of_documents
+from gitops_ctl.cli.rollout.forecast import forecast_text
+from gitops_ctl.cli.rollout.plan_command import foreseen
+from gitops_ctl.cli.rollout.world import world_of_documents
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.fleet.names import DEVICE_KIND, GROUP, OPERATIONS_GROUP, ROLLOUT_KIND
-from gitops_ctl.rollout.planforecast import DevicePlace, Place
+from gitops_ctl.rollout.plan.forecast import DevicePlace, Place
 from gitops_ctl.source.pullplans import Foreseen, register_comparison, register_plan
 
 ROLLOUT: Final = GroupKind(OPERATIONS_GROUP, ROLLOUT_KIND)

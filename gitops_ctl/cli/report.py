@@ -17,10 +17,10 @@ from gitops_ctl.cli.connection import Target, cluster_options, connected, run_as
 from gitops_ctl.cli.events import newest_events
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import API_VERSION
-from gitops_ctl.cli.rolloutreport import rollouts_html
-from gitops_ctl.cli.rolloutstatus import rollout_summaries
+from gitops_ctl.cli.rollout.report import rollouts_html
+from gitops_ctl.cli.rollout.status import rollout_summaries
 from gitops_ctl.cli.status import summary_of
-from gitops_ctl.cli.topologystatus import topology_summaries
+from gitops_ctl.cli.topology.status import topology_summaries
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused

@@ -10,9 +10,9 @@ import click
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, Kind
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
-from gitops_ctl.cli.rolloutstatus import is_under_way, rollout_summaries, write_rollout
+from gitops_ctl.cli.rollout.status import is_under_way, rollout_summaries, write_rollout
 from gitops_ctl.cli.switches import is_fine, switch_summaries
-from gitops_ctl.cli.topologystatus import is_running, topology_summaries
+from gitops_ctl.cli.topology.status import is_running, topology_summaries
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import condition_of
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at

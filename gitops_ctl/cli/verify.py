@@ -14,7 +14,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.defaultgroup import DefaultGroup
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
-from gitops_ctl.cli.verifyplan import plan
+from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache

@@ -16,21 +16,21 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at,
 from gitops_ctl.fleet.leaf import leaf_of, leaf_path, retained
 from gitops_ctl.fleet.names import CAMPAIGN_UID, LEAF_FINALIZER, ROLLOUT_FINALIZER
 from gitops_ctl.kube.events import Emit, EventKind
-from gitops_ctl.rollout.activation import INVALID
-from gitops_ctl.rollout.activationrun import goes_on
-from gitops_ctl.rollout.approval import HASH_MISMATCH, REVOKED
-from gitops_ctl.rollout.authority import Authority, Block
-from gitops_ctl.rollout.campaignpass import CampaignPass, Passed
-from gitops_ctl.rollout.campaignstate import campaign_state
-from gitops_ctl.rollout.control import judge_control
-from gitops_ctl.rollout.fence import release_target
-from gitops_ctl.rollout.leafplan import LeafPlan
-from gitops_ctl.rollout.ledger_store import FIELD_MANAGER, LedgerSize, swap
-from gitops_ctl.rollout.lock import device_path
-from gitops_ctl.rollout.planning import PLANNING_FAILED, PlanningPorts, plan_rollout
-from gitops_ctl.rollout.ports import Ports, rollout_path
-from gitops_ctl.rollout.progress import Phase, Standing, TargetPhase, standings_of
+from gitops_ctl.rollout.campaign.activation import INVALID
+from gitops_ctl.rollout.campaign.activation_run import goes_on
+from gitops_ctl.rollout.campaign.approval import HASH_MISMATCH, REVOKED
+from gitops_ctl.rollout.campaign.authority import Authority, Block
+from gitops_ctl.rollout.campaign.control import judge_control
+from gitops_ctl.rollout.campaign.leaf_plan import LeafPlan
+from gitops_ctl.rollout.campaign.progress import Phase, Standing, TargetPhase, standings_of
+from gitops_ctl.rollout.campaign_pass import CampaignPass, Passed
+from gitops_ctl.rollout.ledger.lock import device_path
+from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, LedgerSize, swap
+from gitops_ctl.rollout.plan.campaign_state import campaign_state
 from gitops_ctl.rollout.refusal import Reason
+from gitops_ctl.rollout.steps.fence import release_target
+from gitops_ctl.rollout.steps.planning import PLANNING_FAILED, PlanningPorts, plan_rollout
+from gitops_ctl.rollout.steps.ports import Ports, rollout_path
 
 _ENDED: Final = frozenset({Phase.SUCCEEDED.value, Phase.CANCELLED.value})
 _TARGET_ENDED: Final = frozenset({TargetPhase.SUCCEEDED, TargetPhase.FAILED, TargetPhase.CANCELLED})

@@ -15,9 +15,9 @@ from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.node import NodeSeen
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.fleet.strict import Malformed
-from gitops_ctl.rollout.fleetlook import Ages, FleetLook, FleetMemo, Seen, Version
-from gitops_ctl.rollout.planned import MOST_TARGETS, plan_of
-from gitops_ctl.rollout.planning import FleetSeen
+from gitops_ctl.rollout.plan.fleet_look import Ages, FleetLook, FleetMemo, Seen, Version
+from gitops_ctl.rollout.plan.spec import MOST_TARGETS, plan_of
+from gitops_ctl.rollout.steps.planning import FleetSeen
 
 STEP: Final = 50
 """Devices that are read before others get their turn: some ten milliseconds."""

@@ -24,15 +24,15 @@ from gitops_ctl.kube.informer import Informer, Timing, running
 from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.kube.workqueue import WorkQueue
-from gitops_ctl.rollout.bootstrap import BoundPolicy, bind
-from gitops_ctl.rollout.campaignstate import CampaignState
+from gitops_ctl.rollout.campaign.git_authority import GitAuthority, Withdrawn
 from gitops_ctl.rollout.controller import Intervals, RolloutController, RolloutPorts
-from gitops_ctl.rollout.gitauthority import GitAuthority, Withdrawn
 from gitops_ctl.rollout.inventory import FleetBook, Inventory
-from gitops_ctl.rollout.planning import PlanningPorts
-from gitops_ctl.rollout.ports import Ports
-from gitops_ctl.rollout.proposaldesk import PROPOSAL, DeskPorts, ProposalDesk, ReadFile, rollout_of
-from gitops_ctl.rollout.sources import SourceSecret, is_source_secret, source_secret_of
+from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy, bind
+from gitops_ctl.rollout.plan.campaign_state import CampaignState
+from gitops_ctl.rollout.plan.sources import SourceSecret, is_source_secret, source_secret_of
+from gitops_ctl.rollout.proposals.desk import PROPOSAL, DeskPorts, ProposalDesk, ReadFile, rollout_of
+from gitops_ctl.rollout.steps.planning import PlanningPorts
+from gitops_ctl.rollout.steps.ports import Ports
 from gitops_ctl.rollout.watched import SeenRollout, campaign_of_leaf, secrets_of, seen_rollout
 from gitops_ctl.trust.declared import DeclaredReader, Read
 from gitops_ctl.trust.provenance import AcceptedRevisions

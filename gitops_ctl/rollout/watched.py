@@ -8,7 +8,7 @@ from typing import NamedTuple
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
 from gitops_ctl.fleet import names
-from gitops_ctl.rollout.targetsteps import HEALTH_GATE
+from gitops_ctl.rollout.steps.target_steps import HEALTH_GATE
 from gitops_ctl.trust.declared import owner_of
 
 ENDED = frozenset({"Succeeded", "Cancelled"})

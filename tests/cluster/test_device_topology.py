@@ -27,7 +27,7 @@ from gitops_ctl.fleet.node import node_of
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.bootstrap import bind
+from gitops_ctl.rollout.ledger.bootstrap import bind
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.room import TopologyRoom
 from tests.support.admission_proof import proven

@@ -14,15 +14,15 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.rolloutfleet import ManagedFleet
+from gitops_ctl.cli.rollout.fleet import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.bootstrap import bind
 from gitops_ctl.rollout.controller import Intervals
+from gitops_ctl.rollout.ledger.bootstrap import bind
 from gitops_ctl.rollout.room import Options as RolloutOptions
 from gitops_ctl.rollout.room import RolloutRoom
 from gitops_ctl.topology import admission_proof

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cli.topologyrules import register_scheduling
+from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.scheduling.options import Options
 from tests.doubles.peer_crds import kueue_crds

@@ -23,17 +23,17 @@ from gitops_ctl.fleet.ledger import Ledger, decode_ledger, encode_ledger
 from gitops_ctl.fleet.node import node_of
 from gitops_ctl.kube.exchange import Call
 from gitops_ctl.kube.transport import WRITE_VERBS, KubeClient
-from gitops_ctl.rollout.admission import admit
-from gitops_ctl.rollout.bootstrap import policy_record
-from gitops_ctl.rollout.campaignstate import CampaignState, campaign_state
-from gitops_ctl.rollout.fleetlook import FleetMemo
-from gitops_ctl.rollout.freeze import Frozen, freeze
-from gitops_ctl.rollout.grant import grant
-from gitops_ctl.rollout.leafplan import Activation, LeafPlan, account_of
-from gitops_ctl.rollout.ports import Ports
+from gitops_ctl.rollout.campaign.leaf_plan import Activation, LeafPlan, account_of
+from gitops_ctl.rollout.ledger.bootstrap import policy_record
+from gitops_ctl.rollout.plan.campaign_state import CampaignState, campaign_state
+from gitops_ctl.rollout.plan.fleet_look import FleetMemo
+from gitops_ctl.rollout.plan.freeze import Frozen, freeze
+from gitops_ctl.rollout.plan.sources import SourceSecret
+from gitops_ctl.rollout.plan.targets import Target
 from gitops_ctl.rollout.refusal import Refusal
-from gitops_ctl.rollout.sources import SourceSecret
-from gitops_ctl.rollout.targets import Target
+from gitops_ctl.rollout.steps.admission import admit
+from gitops_ctl.rollout.steps.grant import grant
+from gitops_ctl.rollout.steps.ports import Ports
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.apiserver.direct import direct_client

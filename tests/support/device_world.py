@@ -20,7 +20,7 @@ from gitops_ctl.fleet.policy import FleetPolicy
 from gitops_ctl.kube.controller import Pace
 from gitops_ctl.kube.exchange import JSON, Call
 from gitops_ctl.kube.transport import WRITE_VERBS, KubeClient
-from gitops_ctl.rollout.bootstrap import bind
+from gitops_ctl.rollout.ledger.bootstrap import bind
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.ports import Prove
 from gitops_ctl.topology.room import TopologyRoom

@@ -7,8 +7,8 @@ from typing import Any
 
 from gitops_ctl.fleet.health import Member
 from gitops_ctl.fleet.ledger import Ledger, ReleaseFence, Reservation, State
-from gitops_ctl.rollout.ledger_arithmetic import EffectivePolicy, Fleet, Limits, ReserveRequest, merged, reserve
-from gitops_ctl.rollout.ledger_transitions import Acquisition
+from gitops_ctl.rollout.ledger.arithmetic import EffectivePolicy, Fleet, Limits, ReserveRequest, merged, reserve
+from gitops_ctl.rollout.ledger.transitions import Acquisition
 from gitops_ctl.rollout.refusal import Reason, Refusal
 
 LEDGER_UID = "11111111-1111-4111-8111-111111111111"

@@ -8,7 +8,7 @@ from gitops_ctl.core.errors import Conflict, ReplyLost
 from gitops_ctl.fleet.ledger import Ledger, decode_ledger, encode_ledger
 from gitops_ctl.kube.exchange import Call
 from gitops_ctl.kube.transport import WRITE_VERBS, KubeClient
-from gitops_ctl.rollout.ledger_store import LedgerAt, LedgerStore
+from gitops_ctl.rollout.ledger.store import LedgerAt, LedgerStore
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.direct import Side, direct_client
 from tests.support.kube_clock import JumpingClock

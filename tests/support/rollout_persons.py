@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.leaf import leaf_of
-from gitops_ctl.rollout.authority import Authority, Block
+from gitops_ctl.rollout.campaign.authority import Authority, Block
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.admission_world import CONFIG_MAPS, SYSTEM
 from tests.support.rollout_authority import by

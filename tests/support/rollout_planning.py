@@ -11,10 +11,10 @@ from gitops_ctl.fleet.health import conditions_hash
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.node import node_of
 from gitops_ctl.fleet.policy import parse_policy
-from gitops_ctl.rollout.fleetlook import FleetMemo
-from gitops_ctl.rollout.freeze import FreezeInput
-from gitops_ctl.rollout.snapshot import PolicyRecord
-from gitops_ctl.rollout.sources import SourceSecret
+from gitops_ctl.rollout.plan.fleet_look import FleetMemo
+from gitops_ctl.rollout.plan.freeze import FreezeInput
+from gitops_ctl.rollout.plan.snapshot import PolicyRecord
+from gitops_ctl.rollout.plan.sources import SourceSecret
 
 NOW = datetime(2026, 11, 2, 12, 0, tzinfo=UTC)
 NAMESPACE = "prod"

@@ -4,7 +4,7 @@ import json
 
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.receipt import receipt_hash, source_identity_hash, trust_identity_hash
-from gitops_ctl.rollout.freeze import freeze
+from gitops_ctl.rollout.plan.freeze import freeze
 from tests.support.rollout_planning import NOW, SHA256, ago, fleet, given, rollout
 
 URL = "https://images.example.net/cat9k.bin"

@@ -20,9 +20,9 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.device.journalrecords import Claim, ClaimKey
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.identity import mutation_lease_name
-from gitops_ctl.rollout.authority import Authority
+from gitops_ctl.rollout.campaign.authority import Authority
 from gitops_ctl.rollout.controller import RolloutController, RolloutPorts
-from gitops_ctl.rollout.fleetlook import FleetMemo
+from gitops_ctl.rollout.plan.fleet_look import FleetMemo
 from gitops_ctl.topology.leases import LeaseWanted, lease_tree
 from gitops_ctl.topology.maintenance_plan import MaintenanceSeen, operation_to_read, plan_maintenance
 from tests.doubles.apiserver.api import Snapshot

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 from unittest import mock
 
-from gitops_ctl.rollout import freeze
+from gitops_ctl.rollout.plan import freeze
 from tests.support.rollout_planning import ZONE
 from tests.support.rollout_simulation import RolloutWorld
 from tests.support.rollout_worker import NEW, THIRD

@@ -12,7 +12,7 @@ from gitops_ctl.api.git_source import GitSource
 from gitops_ctl.api.inventory import Inventory
 from gitops_ctl.api.proposal import Proposal
 from gitops_ctl.api.sync import Sync
-from gitops_ctl.cli.rolloutfleet import ManagedFleet
+from gitops_ctl.cli.rollout.fleet import ManagedFleet
 from gitops_ctl.kube.controller import Pace
 from gitops_ctl.rollout.controller import Intervals
 from gitops_ctl.rollout.room import Options as RolloutOptions

@@ -26,7 +26,7 @@ from typing import Any, NamedTuple
 
 import msgspec
 
-from gitops_ctl.cli.rolloutfleet import ManagedFleet
+from gitops_ctl.cli.rollout.fleet import ManagedFleet
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
@@ -34,13 +34,13 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.encoding import compact_json
 from gitops_ctl.fleet.ledger import Ledger, Reservation, encode_ledger
 from gitops_ctl.kube.cache import Cache, Change, Entry
-from gitops_ctl.rollout.bootstrap import BoundPolicy
 from gitops_ctl.rollout.inventory import FleetBook
-from gitops_ctl.rollout.ledger_arithmetic import EffectivePolicy, Fleet, Limits, ReserveRequest, reserve
-from gitops_ctl.rollout.ledger_store import LedgerAt, LedgerStore
-from gitops_ctl.rollout.ledger_transitions import Settled, acquisition_of, bind_child, grant, settle
-from gitops_ctl.rollout.planning import PlanningPorts, plan_rollout
+from gitops_ctl.rollout.ledger.arithmetic import EffectivePolicy, Fleet, Limits, ReserveRequest, reserve
+from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy
+from gitops_ctl.rollout.ledger.store import LedgerAt, LedgerStore
+from gitops_ctl.rollout.ledger.transitions import Settled, acquisition_of, bind_child, grant, settle
 from gitops_ctl.rollout.refusal import Refusal
+from gitops_ctl.rollout.steps.planning import PlanningPorts, plan_rollout
 from gitops_ctl.topology.caches import Caches
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.seen import seen_device, seen_node

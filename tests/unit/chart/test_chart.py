@@ -13,7 +13,7 @@ import pytest
 from gitops_ctl.api.crd import kind_of
 from gitops_ctl.api.kinds import ALL_KINDS, definition_name
 from gitops_ctl.cli.manager import manager
-from gitops_ctl.cli.topologyoptions import topology_options
+from gitops_ctl.cli.topology.options import topology_options
 from tools.render_install import CHART, TARGET, chart_objects, install_objects, install_text, main
 
 TENANTS = [

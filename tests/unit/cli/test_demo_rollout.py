@@ -9,7 +9,7 @@ import yaml
 
 from gitops_ctl.cli.demo.rollout.repository import FIRST, SECOND, at_loopback, example_switches, rollout_document
 from gitops_ctl.cli.demo.rollout.world import FAILING
-from gitops_ctl.cli.rolloutplan import stored_form
+from gitops_ctl.cli.rollout.plan_command import stored_form
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.local.deviceworkers import WorkerPod, Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.switches import Ports, Served

@@ -10,7 +10,7 @@ import yaml
 
 from gitops_ctl.cli.demo.topology.repository import NODES, SNAPSHOT_FILE, SOURCE_FILE, with_racks
 from gitops_ctl.cli.demo.topology.world import stopped_workload
-from gitops_ctl.cli.topologycheckout import checkout_documents
+from gitops_ctl.cli.topology.checkout import checkout_documents
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.scheduling.options import Options
 from tests.support.scheduling_objects import ZONED_FLAVOR, workload

@@ -7,7 +7,7 @@ import pytest
 from click.testing import CliRunner
 
 from gitops_ctl.cli.deviceoptions import device_options
-from gitops_ctl.cli.rolloutoptions import rollout_options
+from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.rollout.controller import Intervals
 from gitops_ctl.topology.options import Access, Options
 

@@ -9,10 +9,10 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.rolloutplan import stored_form
+from gitops_ctl.cli.rollout.plan_command import stored_form
 from gitops_ctl.fleet.encoding import compact_json
-from gitops_ctl.rollout.freeze import freeze
-from gitops_ctl.rollout.planorder import ordered_plan
+from gitops_ctl.rollout.plan.freeze import freeze
+from gitops_ctl.rollout.plan.member_order import ordered_plan
 from tests.support.rollout_cluster import rollout_server, stored, talking_to
 from tests.support.rollout_planning import (
     NOW,
@@ -63,7 +63,7 @@ def _checkout(tmp_path, monkeypatch):
     subprocess.run(["git", "init", "-q", str(root)], check=True)
     monkeypatch.chdir(root)
     monkeypatch.delenv("KUBECONFIG", raising=False)
-    monkeypatch.setattr("gitops_ctl.cli.rolloutplan.SystemClock", Stopped)
+    monkeypatch.setattr("gitops_ctl.cli.rollout.plan_command.SystemClock", Stopped)
     Path("spring.yaml").write_text(yaml.safe_dump(INTENT))
 
 
@@ -193,7 +193,7 @@ def test_the_defaults_that_are_filled_in_are_those_that_are_hashed():
 @pytest.fixture
 def cluster(monkeypatch):
     api = rollout_server([policy(), *fleet(3), *map(node, fleet(3))])
-    monkeypatch.setattr("gitops_ctl.cli.rolloutplan.connected", talking_to(api))
+    monkeypatch.setattr("gitops_ctl.cli.rollout.plan_command.connected", talking_to(api))
     return api
 
 

@@ -39,7 +39,7 @@ def api(tmp_path, monkeypatch):
     monkeypatch.chdir(root)
     Path("rollout.yaml").write_text(DOCUMENT)
     server = rollout_server([a_moving_rollout(), *leaves().values()])
-    monkeypatch.setattr("gitops_ctl.cli.rolloutcommand.connected", talking_to(server))
+    monkeypatch.setattr("gitops_ctl.cli.rollout.command.connected", talking_to(server))
     return server
 
 

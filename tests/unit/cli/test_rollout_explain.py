@@ -8,11 +8,11 @@ from typing import Any
 import pytest
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.rolloutreader import RolloutReader
-from gitops_ctl.cli.rolloutwhy import Why, why
+from gitops_ctl.cli.rollout.reader import RolloutReader
+from gitops_ctl.cli.rollout.why import Why, why
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.rollout.authority import Authority, Block
-from gitops_ctl.rollout.campaignpass import CampaignPass
+from gitops_ctl.rollout.campaign.authority import Authority, Block
+from gitops_ctl.rollout.campaign_pass import CampaignPass
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, LEAVES, ROLLOUTS, SYSTEM, AdmissionWorld, granted
 from tests.support.rollout_planning import NAMESPACE, REVISION, ago, rollout
 
@@ -303,7 +303,7 @@ def test_the_command_says_the_first_condition_above_the_devices(monkeypatch, cap
         async with world.client() as client:
             yield client
 
-    monkeypatch.setattr("gitops_ctl.cli.rolloutexplain.connected", connected)
+    monkeypatch.setattr("gitops_ctl.cli.rollout.explain.connected", connected)
     assert run(["explain", "rollout", "prod/spring"]) == 0
     told = capsys.readouterr().out
     assert told.startswith("prod/spring is Executing.  NextPass: edge-1: nothing of its own is in its way")

@@ -4,11 +4,11 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cli.rolloutfleet import ManagedFleet
+from gitops_ctl.cli.rollout.fleet import ManagedFleet
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.cache import Change, Entry
-from gitops_ctl.rollout.fleetlook import Seen, Version
+from gitops_ctl.rollout.plan.fleet_look import Seen, Version
 from gitops_ctl.topology.caches import Caches
 from gitops_ctl.topology.options import Options
 from gitops_ctl.topology.seen import seen_device, seen_node

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-import gitops_ctl.cli.rolloutrules  # noqa: F401 - registers what is tried here
+import gitops_ctl.cli.rollout.rules  # noqa: F401 - registers what is tried here
 from gitops_ctl.sync.health import health_of
 from gitops_ctl.sync.model import HealthStatus
 from tests.support.api import a_condition, with_status

@@ -3,8 +3,8 @@
 import re
 
 from gitops_ctl.cli.report import page_of
-from gitops_ctl.cli.rolloutprogress import rollout_summary
-from gitops_ctl.cli.rolloutreport import rollouts_html
+from gitops_ctl.cli.rollout.progress import rollout_summary
+from gitops_ctl.cli.rollout.report import rollouts_html
 from tests.support.rollout_progress import a_leaf, a_moving_rollout, a_summary, leaves
 
 NOW = "2026-11-30T09:10:00Z"

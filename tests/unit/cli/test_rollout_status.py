@@ -2,8 +2,8 @@
 
 import pytest
 
-from gitops_ctl.cli.rolloutprogress import bytes_text, detail_lines, devices_of, rollout_summary
-from gitops_ctl.cli.rolloutstatus import is_under_way, rollout_summaries, write_rollout
+from gitops_ctl.cli.rollout.progress import bytes_text, detail_lines, devices_of, rollout_summary
+from gitops_ctl.cli.rollout.status import is_under_way, rollout_summaries, write_rollout
 from gitops_ctl.cli.switches import is_fine
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Unavailable

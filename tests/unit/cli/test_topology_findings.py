@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.cli.comparison import Comparison, Finding
 from gitops_ctl.cli.diff import detail_lines, result_of
-from gitops_ctl.cli.topologyfindings import findings
+from gitops_ctl.cli.topology.findings import findings
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.documents.loader import load
 from gitops_ctl.scheduling.nodefeature import feature_name

@@ -6,7 +6,7 @@ import click
 import pytest
 from click.testing import CliRunner
 
-from gitops_ctl.cli.topologyoptions import asked_options, check_options, topology_options
+from gitops_ctl.cli.topology.options import asked_options, check_options, topology_options
 from gitops_ctl.scheduling.options import Options
 
 

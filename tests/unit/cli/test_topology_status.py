@@ -5,7 +5,7 @@ from datetime import UTC, datetime
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.report import page_of
 from gitops_ctl.cli.switches import is_fine
-from gitops_ctl.cli.topologystatus import is_running, queue_summary, source_summary
+from gitops_ctl.cli.topology.status import is_running, queue_summary, source_summary
 from tests.support.listed_cluster import listed_cluster
 from tests.support.scheduling_objects import REGION, ZONE, nodes, queue, source
 

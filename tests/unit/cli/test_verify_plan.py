@@ -7,7 +7,7 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
-from gitops_ctl.rollout.freeze import freeze
+from gitops_ctl.rollout.plan.freeze import freeze
 from tests.support.rollout_cluster import rollout_server, stored, talking_to
 from tests.support.rollout_planning import NOW, SITE, changed, fleet, given, node, policy_map, policy_record, rollout
 
@@ -98,7 +98,7 @@ def cluster(monkeypatch):
     record = policy_record(riskGroups=RISK, version=policy["metadata"]["resourceVersion"])
     plan = freeze(given(devices, nodes=nodes, everywhere=everywhere, policy=record))
     stored(api, {**rollout(), "status": {"frozenPlan": plan.to_json(created_at=NOW)}})
-    monkeypatch.setattr("gitops_ctl.cli.verifyplan.connected", talking_to(api))
+    monkeypatch.setattr("gitops_ctl.cli.rollout.verify.connected", talking_to(api))
     return api
 
 

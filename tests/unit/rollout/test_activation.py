@@ -7,9 +7,9 @@ import pytest
 
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.receipt import receipt_problem
-from gitops_ctl.rollout.activation import ActivationState, authorization_hash, judge_activation
-from gitops_ctl.rollout.authority import Block
-from gitops_ctl.rollout.campaignstate import campaign_state
+from gitops_ctl.rollout.campaign.activation import ActivationState, authorization_hash, judge_activation
+from gitops_ctl.rollout.campaign.authority import Block
+from gitops_ctl.rollout.plan.campaign_state import campaign_state
 from gitops_ctl.trust.provenance import Introduced
 from tests.support.rollout_planning import NOW, ago
 from tests.support.rollout_prepared import a_receipt, activation_approval, prepared_campaign, prepared_leaves

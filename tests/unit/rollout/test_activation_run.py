@@ -9,11 +9,11 @@ import pytest
 
 from gitops_ctl.fleet.identity import activation_child_name
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
-from gitops_ctl.rollout.activationrun import LOOK_S, PREPARATION, Run, goes_on, run_of
-from gitops_ctl.rollout.authority import Block
-from gitops_ctl.rollout.campaignstate import CampaignState, campaign_state
-from gitops_ctl.rollout.invalidation import receipt_refusal
-from gitops_ctl.rollout.progress import Phase, TargetPhase, standings_of
+from gitops_ctl.rollout.campaign.activation_run import LOOK_S, PREPARATION, Run, goes_on, run_of
+from gitops_ctl.rollout.campaign.authority import Block
+from gitops_ctl.rollout.campaign.progress import Phase, TargetPhase, standings_of
+from gitops_ctl.rollout.plan.campaign_state import CampaignState, campaign_state
+from gitops_ctl.rollout.steps.invalidation import receipt_refusal
 from tests.support.rollout_authority import by
 from tests.support.rollout_planning import NOW, ago
 from tests.support.rollout_prepared import activation_approval, prepared_campaign, prepared_leaves

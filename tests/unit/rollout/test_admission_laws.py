@@ -14,14 +14,14 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.kube.exchange import Call
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.admission import admit
-from gitops_ctl.rollout.campaignstate import CampaignState, Control
-from gitops_ctl.rollout.fence import Fenced, Revocation, fence
-from gitops_ctl.rollout.grant import grant
-from gitops_ctl.rollout.leafplan import LeafPlan, account_of
-from gitops_ctl.rollout.ports import Ports
-from gitops_ctl.rollout.settlement import settle_target
-from gitops_ctl.rollout.targets import Target
+from gitops_ctl.rollout.campaign.leaf_plan import LeafPlan, account_of
+from gitops_ctl.rollout.plan.campaign_state import CampaignState, Control
+from gitops_ctl.rollout.plan.targets import Target
+from gitops_ctl.rollout.steps.admission import admit
+from gitops_ctl.rollout.steps.fence import Fenced, Revocation, fence
+from gitops_ctl.rollout.steps.grant import grant
+from gitops_ctl.rollout.steps.ports import Ports
+from gitops_ctl.rollout.steps.settlement import settle_target
 from tests.support.admission_world import LEAVES, ROLLOUTS, AdmissionWorld
 from tests.support.kube_crash import Crash
 from tests.support.rollout_planning import NAMESPACE, REVISION, ago, rollout

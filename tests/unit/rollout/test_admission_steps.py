@@ -5,9 +5,9 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.rollout.admission import Admitted
-from gitops_ctl.rollout.campaignstate import Control
+from gitops_ctl.rollout.plan.campaign_state import Control
 from gitops_ctl.rollout.refusal import Reason, Refusal
+from gitops_ctl.rollout.steps.admission import Admitted
 from tests.support.admission_world import (
     CONFIG_MAPS,
     DEVICES,

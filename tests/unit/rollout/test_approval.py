@@ -4,8 +4,8 @@ from datetime import UTC, datetime
 
 import pytest
 
-from gitops_ctl.rollout.approval import ApprovalState, judge_approval
-from gitops_ctl.rollout.authority import Block
+from gitops_ctl.rollout.campaign.approval import ApprovalState, judge_approval
+from gitops_ctl.rollout.campaign.authority import Block
 from gitops_ctl.trust.provenance import Introduced
 
 NOW = datetime(2026, 11, 2, 12, 0, tzinfo=UTC)

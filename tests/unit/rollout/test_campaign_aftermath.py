@@ -2,13 +2,13 @@
 
 from collections.abc import Callable
 
-from gitops_ctl.cli.rolloutblocks import LiveRollout, cancelled
-from gitops_ctl.cli.rolloutreader import RolloutReader
-from gitops_ctl.cli.rolloutwhy import why
+from gitops_ctl.cli.rollout.blocks import LiveRollout, cancelled
+from gitops_ctl.cli.rollout.reader import RolloutReader
+from gitops_ctl.cli.rollout.why import why
 from gitops_ctl.device.worker.leafqueue import holder_of
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
-from gitops_ctl.rollout.admission import Admitted, admit
 from gitops_ctl.rollout.refusal import Refusal
+from gitops_ctl.rollout.steps.admission import Admitted, admit
 from tests.support.admission_world import DEVICES, LEAVES, AdmissionWorld
 from tests.support.rollout_campaign import Campaign
 from tests.support.rollout_planning import NAMESPACE, rollout

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from gitops_ctl.fleet.names import NETWORK_WORKER_POD_NAME, NETWORK_WORKER_POD_UID
-from gitops_ctl.rollout.authority import Block
+from gitops_ctl.rollout.campaign.authority import Block
 from gitops_ctl.rollout.watched import seen_rollout
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, NODES, ROLLOUTS, SYSTEM
 from tests.support.kube_crash import Crash

@@ -8,7 +8,7 @@ from gitops_ctl.core.errors import Forbidden, GitopsError
 from gitops_ctl.fleet.gate import Bindings, gate_of
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.kube.answers import NamespaceMissing
-from gitops_ctl.rollout.authority import Block
+from gitops_ctl.rollout.campaign.authority import Block
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, LEAVES, ROLLOUTS, SYSTEM
 from tests.support.rollout_authority import by
 from tests.support.rollout_campaign import Campaign

@@ -7,9 +7,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.fleet.leaf import leaf_of
-from gitops_ctl.rollout.authority import Block
-from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.control import (
+from gitops_ctl.rollout.campaign.authority import Block
+from gitops_ctl.rollout.campaign.control import (
     acknowledged,
     canary_pause,
     control_status,
@@ -19,6 +18,7 @@ from gitops_ctl.rollout.control import (
     judge_control,
     tightens,
 )
+from gitops_ctl.rollout.plan.campaign_state import Control
 from gitops_ctl.trust.provenance import Introduced
 
 NOW = datetime(2026, 11, 2, 12, 0, tzinfo=UTC)

@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.rollout.admission import Admitted
-from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.fence import Fenced, Revocation, fence
-from gitops_ctl.rollout.grant import Granted
+from gitops_ctl.rollout.plan.campaign_state import Control
 from gitops_ctl.rollout.refusal import Reason, Refusal
+from gitops_ctl.rollout.steps.admission import Admitted
+from gitops_ctl.rollout.steps.fence import Fenced, Revocation, fence
+from gitops_ctl.rollout.steps.grant import Granted
 from tests.support.admission_world import (
     DEVICES,
     LEAVES,

@@ -8,9 +8,10 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.node import node_of
-from gitops_ctl.rollout import fleetlook, inventory
-from gitops_ctl.rollout.fleetlook import Ages, FleetMemo, Seen
+from gitops_ctl.rollout import inventory
 from gitops_ctl.rollout.inventory import FleetBook
+from gitops_ctl.rollout.plan import fleet_look
+from gitops_ctl.rollout.plan.fleet_look import Ages, FleetMemo, Seen
 from tests.support.rollout_planning import NOW, SITE, changed, device, fleet, node, observed, policy_record, rollout
 
 RISK = [
@@ -54,8 +55,8 @@ def test_the_first_badly_formed_device_is_named_with_its_check():
 
 def test_age_is_looked_at_each_time_and_the_rest_is_not_judged_again(monkeypatch):
     judged = []
-    real = fleetlook.standing_of
-    monkeypatch.setattr(fleetlook, "standing_of", lambda *given: judged.append(given[0].name) or real(*given))
+    real = fleet_look.standing_of
+    monkeypatch.setattr(fleet_look, "standing_of", lambda *given: judged.append(given[0].name) or real(*given))
     memo, trees = FleetMemo(), fleet(3)
     trees[1] = changed(trees[1], "status", "healthObservation", to=observed(trees[1]["status"]["conditions"], age=200))
     assert [one.unavailable for one in seen(trees, memo=memo).members] == [False, False, False]
@@ -78,11 +79,11 @@ def test_the_strict_plan_of_a_campaign_makes_no_other_member_unavailable():
 @pytest.mark.parametrize("what", ["device", "node", "policy"])
 def test_a_new_version_of_device_node_or_policy_is_judged_again(what, monkeypatch):
     judged = []
-    real = fleetlook.standing_of
+    real = fleet_look.standing_of
     memo, trees = FleetMemo(), fleet(2)
     nodes = [node(tree) for tree in trees]
     seen(trees, memo=memo, nodes=nodes)
-    monkeypatch.setattr(fleetlook, "standing_of", lambda *given: judged.append(given[0].name) or real(*given))
+    monkeypatch.setattr(fleet_look, "standing_of", lambda *given: judged.append(given[0].name) or real(*given))
     later, beating, policy = list(trees), list(nodes), policy_record()
     if what == "device":
         later[0] = changed(trees[0], "metadata", "resourceVersion", to="42")

@@ -8,8 +8,8 @@ import yaml
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.loader import load
-from gitops_ctl.rollout.approval import ApprovalState, judge_approval
-from gitops_ctl.rollout.gitauthority import APPROVAL, CONTROL, GitAuthority, block_of
+from gitops_ctl.rollout.campaign.approval import ApprovalState, judge_approval
+from gitops_ctl.rollout.campaign.git_authority import APPROVAL, CONTROL, GitAuthority, block_of
 from gitops_ctl.trust.declared import Declared
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 from tests.support.rollout_authority import by

@@ -5,8 +5,8 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.rollout.grant import Granted, renew_authority
 from gitops_ctl.rollout.refusal import Reason, Refusal
+from gitops_ctl.rollout.steps.grant import Granted, renew_authority
 from tests.support.admission_world import (
     DEVICES,
     GATED,

@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.softwareupgrade import parse_upgrade
-from gitops_ctl.rollout.admission import admit
-from gitops_ctl.rollout.bindings import renew_binding
-from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.leafplan import Activation, LeafPlan, control_tree
+from gitops_ctl.rollout.campaign.leaf_plan import Activation, LeafPlan, control_tree
+from gitops_ctl.rollout.plan.campaign_state import Control
+from gitops_ctl.rollout.plan.sources import Source
 from gitops_ctl.rollout.refusal import Reason
-from gitops_ctl.rollout.sources import Source
+from gitops_ctl.rollout.steps.admission import admit
+from gitops_ctl.rollout.steps.bindings import renew_binding
 from tests.support.admission_world import DEVICES, GATED, LEAVES, NODES, AdmissionWorld, a_sample, admitting
 from tests.support.ledger import refused
 from tests.support.rollout_planning import NOW

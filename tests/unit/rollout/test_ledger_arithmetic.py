@@ -5,8 +5,8 @@ import dataclasses
 import pytest
 
 from gitops_ctl.fleet.ledger import Ledger, State
-from gitops_ctl.rollout.ledger_arithmetic import Limits, merged, reserve
-from gitops_ctl.rollout.ledger_transitions import acquisition_of
+from gitops_ctl.rollout.ledger.arithmetic import Limits, merged, reserve
+from gitops_ctl.rollout.ledger.transitions import acquisition_of
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from tests.support.ledger import (
     REGION,

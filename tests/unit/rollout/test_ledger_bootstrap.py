@@ -9,8 +9,8 @@ import pytest
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.fleet.ledger import Ledger, encode_ledger
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.bootstrap import BoundPolicy, bind
-from gitops_ctl.rollout.ledger_store import LedgerIdentity
+from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy, bind
+from gitops_ctl.rollout.ledger.store import LedgerIdentity
 from tests.support.kube_crash import Crash
 from tests.support.ledger import a_record
 from tests.support.ledger_bench import LEDGER, NAMESPACE, PATH, POLICY, LedgerBench, ledger_bench

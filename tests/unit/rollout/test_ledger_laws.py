@@ -12,8 +12,8 @@ from dataclasses import dataclass, field, replace
 import pytest
 
 from gitops_ctl.fleet.ledger import Ledger, Reservation, State, decode_ledger, encode_ledger
-from gitops_ctl.rollout.ledger_arithmetic import EffectivePolicy, Limits, merged, reserve
-from gitops_ctl.rollout.ledger_transitions import (
+from gitops_ctl.rollout.ledger.arithmetic import EffectivePolicy, Limits, merged, reserve
+from gitops_ctl.rollout.ledger.transitions import (
     Acquisition,
     Settled,
     Unclaimed,

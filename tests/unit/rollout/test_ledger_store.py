@@ -7,9 +7,9 @@ import pytest
 
 from gitops_ctl.core.errors import Conflict, NotFound, Refused
 from gitops_ctl.fleet.ledger import Ledger
-from gitops_ctl.rollout.ledger_arithmetic import reserve
-from gitops_ctl.rollout.ledger_store import LedgerIdentity, Stored
-from gitops_ctl.rollout.ledger_transitions import acquisition_of, bind_child, fence_unbound_acquisition
+from gitops_ctl.rollout.ledger.arithmetic import reserve
+from gitops_ctl.rollout.ledger.store import LedgerIdentity, Stored
+from gitops_ctl.rollout.ledger.transitions import acquisition_of, bind_child, fence_unbound_acquisition
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from tests.support.kube_crash import Crash
 from tests.support.ledger import a_fleet, a_policy, a_record, a_request, refused

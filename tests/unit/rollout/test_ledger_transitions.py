@@ -6,7 +6,7 @@ from collections.abc import Callable
 import pytest
 
 from gitops_ctl.fleet.ledger import Ledger, Reservation, State
-from gitops_ctl.rollout.ledger_transitions import (
+from gitops_ctl.rollout.ledger.transitions import (
     Acquisition,
     Attested,
     Settled,

@@ -8,11 +8,11 @@ import pytest
 
 from gitops_ctl.core.errors import Conflict
 from gitops_ctl.fleet.device import device_of
-from gitops_ctl.rollout.ledger_transitions import Acquisition
-from gitops_ctl.rollout.lock import Free, LockClaim, ReleaseFirst, held, judged
-from gitops_ctl.rollout.ports import Ports
+from gitops_ctl.rollout.campaign.validation import lock_claim
+from gitops_ctl.rollout.ledger.lock import Free, LockClaim, ReleaseFirst, held, judged
+from gitops_ctl.rollout.ledger.transitions import Acquisition
 from gitops_ctl.rollout.refusal import Reason
-from gitops_ctl.rollout.validation import lock_claim
+from gitops_ctl.rollout.steps.ports import Ports
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, SYSTEM, AdmissionWorld, admitting
 from tests.support.ledger import refused
 from tests.support.rollout_planning import ago

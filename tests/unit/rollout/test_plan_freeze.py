@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.fleet.policy import parse_policy
-from gitops_ctl.rollout.freeze import FreezeProblem, Frozen, freeze, planning_digest
-from gitops_ctl.rollout.planhash import published_hash_input
-from gitops_ctl.rollout.problem import Reason
-from gitops_ctl.rollout.snapshot import PolicyRecord, snapshot_from
-from gitops_ctl.rollout.targets import target_from
+from gitops_ctl.rollout.plan.freeze import FreezeProblem, Frozen, freeze, planning_digest
+from gitops_ctl.rollout.plan.hashing import published_hash_input
+from gitops_ctl.rollout.plan.problem import Reason
+from gitops_ctl.rollout.plan.snapshot import PolicyRecord, snapshot_from
+from gitops_ctl.rollout.plan.targets import target_from
 from tests.support.rollout_planning import (
     FAMILY,
     NOW,

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.fleet.encoding import compact_json, sha256_of
-from gitops_ctl.rollout.intent import intent_hash
-from gitops_ctl.rollout.planorder import ordered_intent, ordered_plan
+from gitops_ctl.rollout.plan.intent import intent_hash
+from gitops_ctl.rollout.plan.member_order import ordered_intent, ordered_plan
 
 VECTORS = Path(__file__).parents[2] / "vectors" / "rollouts"
 VECTOR = json.loads((VECTORS / "plan-hash.json").read_text())

@@ -7,10 +7,10 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.fleet.device import device_of
-from gitops_ctl.rollout.planned import plan_of
-from gitops_ctl.rollout.problem import Problem, Reason
-from gitops_ctl.rollout.selection import select, target_cap
-from gitops_ctl.rollout.sources import endpoint_of, freeze_sources
+from gitops_ctl.rollout.plan.problem import Problem, Reason
+from gitops_ctl.rollout.plan.selection import select, target_cap
+from gitops_ctl.rollout.plan.sources import endpoint_of, freeze_sources
+from gitops_ctl.rollout.plan.spec import plan_of
 from tests.support.rollout_planning import COHORT, SECRET, SHA256, SITE, ZONE, device, labels_of, rollout, source
 
 REQUIRED = frozenset({SITE, ZONE})

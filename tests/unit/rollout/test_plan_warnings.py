@@ -2,8 +2,8 @@
 
 import pytest
 
-from gitops_ctl.rollout.planned import plan_of
-from gitops_ctl.rollout.warnings import (
+from gitops_ctl.rollout.plan.spec import plan_of
+from gitops_ctl.rollout.plan.warnings import (
     WarningReason,
     differing_segment,
     plan_warnings,

@@ -10,7 +10,7 @@ import yaml
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.rules import check_rules
 from gitops_ctl.fleet import names
-from gitops_ctl.rollout.policydocuments import policy_flaws
+from gitops_ctl.rollout.documents.policy import policy_flaws
 from tests.support.documents import document
 from tests.support.fleet_objects import policy_tree
 

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.policy import parse_policy
-from gitops_ctl.rollout.epochs import (
+from gitops_ctl.rollout.plan.epochs import (
     Audit,
     Begin,
     Epoch,
@@ -24,7 +24,7 @@ from gitops_ctl.rollout.epochs import (
     may_rearm,
     strictest,
 )
-from gitops_ctl.rollout.snapshot import PolicyRecord, SnapshotDomain, snapshot_of
+from gitops_ctl.rollout.plan.snapshot import PolicyRecord, SnapshotDomain, snapshot_of
 
 VECTOR = Path(__file__).parents[2] / "vectors" / "rollouts" / "policy-semantic-hash.json"
 TEXT = json.loads(json.loads(VECTOR.read_text())["derived_from"]["data"]["policy.json"])

@@ -6,8 +6,7 @@ from datetime import timedelta
 import pytest
 
 from gitops_ctl.api.rollout import parse_rollout
-from gitops_ctl.rollout.freeze import freeze
-from gitops_ctl.rollout.progress import (
+from gitops_ctl.rollout.campaign.progress import (
     Phase,
     Standing,
     TargetPhase,
@@ -17,6 +16,7 @@ from gitops_ctl.rollout.progress import (
     standings_of,
     status_of,
 )
+from gitops_ctl.rollout.plan.freeze import freeze
 from tests.support.rollout_planning import NOW, ago, fleet, given, rollout
 
 LATER = NOW + timedelta(minutes=5)

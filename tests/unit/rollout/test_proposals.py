@@ -14,11 +14,11 @@ from gitops_ctl.documents.splice import Edit
 from gitops_ctl.fleet.device import Check, Preflight
 from gitops_ctl.fleet.leaf import Leaf, leaf_of
 from gitops_ctl.forge.content import edited
-from gitops_ctl.rollout.campaignstate import CampaignState, campaign_state
-from gitops_ctl.rollout.freeze import Frozen, freeze
-from gitops_ctl.rollout.proposaldesk import document_number
-from gitops_ctl.rollout.proposals import Place, Seen, approval_due, wanted_proposals
-from gitops_ctl.rollout.proposaltext import told
+from gitops_ctl.rollout.plan.campaign_state import CampaignState, campaign_state
+from gitops_ctl.rollout.plan.freeze import Frozen, freeze
+from gitops_ctl.rollout.proposals.desk import document_number
+from gitops_ctl.rollout.proposals.text import told
+from gitops_ctl.rollout.proposals.wanted import Place, Seen, approval_due, wanted_proposals
 from tests.support.rollout_planning import CACHE, NOW, ago, given, rollout
 from tests.support.rollout_prepared import a_receipt
 

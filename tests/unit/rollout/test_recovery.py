@@ -9,7 +9,8 @@ import pytest
 from gitops_ctl.api.rollout_status import RecoveryStatus
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.fleet.leaf import Leaf
-from gitops_ctl.rollout.recovery import (
+from gitops_ctl.rollout.refusal import Reason
+from gitops_ctl.rollout.steps.recovery import (
     Accepted,
     Held,
     HeldReason,
@@ -20,7 +21,6 @@ from gitops_ctl.rollout.recovery import (
     retire,
     take_up,
 )
-from gitops_ctl.rollout.refusal import Reason
 from tests.support.admission_world import (
     DEVICES,
     LEAVES,

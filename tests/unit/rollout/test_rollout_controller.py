@@ -15,13 +15,13 @@ from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.names import LEAF_FINALIZER, ROLLOUT_FINALIZER
 from gitops_ctl.fleet.node import node_of
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.rollout.authority import Authority, Block
-from gitops_ctl.rollout.bootstrap import BoundPolicy, bind
-from gitops_ctl.rollout.campaignpass import Passed
+from gitops_ctl.rollout.campaign.authority import Authority, Block
+from gitops_ctl.rollout.campaign.progress import Phase, Standing, planned
+from gitops_ctl.rollout.campaign_pass import Passed
 from gitops_ctl.rollout.controller import RolloutController, RolloutPorts, merge_patch
-from gitops_ctl.rollout.planning import FleetSeen, PlanningPorts
-from gitops_ctl.rollout.progress import Phase, Standing, planned
-from gitops_ctl.rollout.sources import SourceSecret
+from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy, bind
+from gitops_ctl.rollout.plan.sources import SourceSecret
+from gitops_ctl.rollout.steps.planning import FleetSeen, PlanningPorts
 from tests.support.admission_world import CONFIG_MAPS, DEVICES, LEAVES, NODES, ROLLOUTS, SYSTEM, AdmissionWorld
 from tests.support.rollout_authority import by
 from tests.support.rollout_planning import NAMESPACE, fleet, rollout

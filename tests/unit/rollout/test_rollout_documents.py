@@ -8,14 +8,14 @@ from typing import Any
 
 import pytest
 
-import gitops_ctl.rollout.documentrules  # noqa: F401 - registers what is tried here
+import gitops_ctl.rollout.documents.rules  # noqa: F401 - registers what is tried here
 from gitops_ctl.api.generate import to_yaml
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.check import Checker
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.schema import SchemaCatalog
 from gitops_ctl.documents.setrules import judge_set
-from gitops_ctl.rollout.documentrules import quantity
+from gitops_ctl.rollout.documents.rules import quantity
 from tests.support.api_rollouts import (
     a_device,
     a_full_rollout,

@@ -5,10 +5,10 @@ from typing import Any
 
 import pytest
 
-import gitops_ctl.rollout.holds  # noqa: F401 - registers what is tried here
+import gitops_ctl.rollout.documents.holds  # noqa: F401 - registers what is tried here
 from gitops_ctl.documents.holds import HoldQuestion, hold_of
 from gitops_ctl.documents.living import register_living, with_living
-from gitops_ctl.rollout.documentrules import ROLLOUT
+from gitops_ctl.rollout.documents.rules import ROLLOUT
 from tests.support.api import with_status
 from tests.support.api_devices import a_lock
 from tests.support.api_rollouts import (

@@ -9,10 +9,10 @@ import pytest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.leaf import Leaf
-from gitops_ctl.rollout.campaignstate import Control
-from gitops_ctl.rollout.fence import Revocation, fence
+from gitops_ctl.rollout.plan.campaign_state import Control
 from gitops_ctl.rollout.refusal import Reason, Refusal
-from gitops_ctl.rollout.settlement import Open, Soaking, settle_retired, settle_target
+from gitops_ctl.rollout.steps.fence import Revocation, fence
+from gitops_ctl.rollout.steps.settlement import Open, Soaking, settle_retired, settle_target
 from tests.support.admission_world import (
     DEVICES,
     GATED,

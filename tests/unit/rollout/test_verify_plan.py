@@ -9,10 +9,10 @@ import pytest
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.fleet.evidence import sample_hash
 from gitops_ctl.fleet.identity import activation_child_name, child_name, reservation_id
-from gitops_ctl.rollout.activation import authorization_hash
-from gitops_ctl.rollout.freeze import freeze
-from gitops_ctl.rollout.verifyplan import State, verified
-from gitops_ctl.rollout.verifytogether import verified_together
+from gitops_ctl.rollout.campaign.activation import authorization_hash
+from gitops_ctl.rollout.plan.freeze import freeze
+from gitops_ctl.rollout.verify.hashes import State, verified
+from gitops_ctl.rollout.verify.together import verified_together
 from tests.support.rollout_planning import NOW, SITE, changed, device, fleet, given, node, policy_map, rollout
 from tests.support.rollout_prepared import activation_approval, prepared_campaign, prepared_leaves
 

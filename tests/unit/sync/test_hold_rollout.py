@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-import gitops_ctl.cli.rolloutrules  # noqa: F401 - registers what is tried here
+import gitops_ctl.cli.rollout.rules  # noqa: F401 - registers what is tried here
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api_devices import a_lock
 from tests.support.api_rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval

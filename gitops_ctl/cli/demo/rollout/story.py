@@ -18,7 +18,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, int_at, objects_at, text_at
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.health import is_healthy
 from gitops_ctl.fleet.node import node_of
-from gitops_ctl.rollout.proposals import APPROVAL
+from gitops_ctl.rollout.proposals.wanted import APPROVAL
 
 _CANARIES: Final = ("access-a1", "access-b1")
 

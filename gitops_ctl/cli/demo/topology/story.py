@@ -12,7 +12,7 @@ from gitops_ctl.cli.demo.telling import Step
 from gitops_ctl.cli.demo.topology.repository import NODES, SNAPSHOT_FILE, SOURCE_FILE, with_racks
 from gitops_ctl.cli.demo.topology.world import QUEUE, TRAINING, TopologyWorld
 from gitops_ctl.cli.demo.world import require
-from gitops_ctl.cli.topologyworld import kueue_path
+from gitops_ctl.cli.topology.world import kueue_path
 from gitops_ctl.core.conditions import condition_of, is_true
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
 from gitops_ctl.scheduling.migration import CONDITION

@@ -20,7 +20,7 @@ from gitops_ctl.cli.demo.topology.repository import (
     write_hall,
 )
 from gitops_ctl.cli.demo.world import World
-from gitops_ctl.cli.topologyworld import SOURCES, kueue_path
+from gitops_ctl.cli.topology.world import SOURCES, kueue_path
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, is_true, merge_conditions
 from gitops_ctl.core.errors import Conflict, NotFound, TerminalError, TransientError

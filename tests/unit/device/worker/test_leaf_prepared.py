@@ -7,7 +7,7 @@ import pytest
 from gitops_ctl.device.worker.leafqueue import holder_of
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.receipt import receipt_problem
-from gitops_ctl.rollout.leafplan import Activation
+from gitops_ctl.rollout.campaign.leaf_plan import Activation
 from tests.support.admission_world import LEAVES
 from tests.support.leaf_world import NEW, OLD
 from tests.support.rollout_planning import NOW, ago

@@ -1,0 +1,1 @@
+"""Software rollouts on the command line: plan, steer, follow, explain."""

@@ -1,0 +1,1 @@
+"""Topology-aware scheduling on the command line: plan, follow, explain."""

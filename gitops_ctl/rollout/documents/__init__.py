@@ -1,0 +1,1 @@
+"""Rules for rollouts, devices and the fleet policy as documents in Git."""

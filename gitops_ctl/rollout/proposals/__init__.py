@@ -1,0 +1,1 @@
+"""What a rollout asks people to merge, and the texts that they read first."""

@@ -1,0 +1,1 @@
+"""Published hashes are recomputed, and the member that differs is named."""
