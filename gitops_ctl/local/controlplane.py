@@ -116,9 +116,9 @@ class ControlPlane:
         """Wait until a component ends; the others still run."""
         return await self._family.first_exit()
 
-    async def stop(self) -> None:
-        """End all components, the API server before its store."""
-        await self._family.stop()
+    async def stop(self, *, graceful: bool = True) -> None:
+        """End all components, the API server before its store; see `Family.stop`."""
+        await self._family.stop(graceful=graceful)
 
     def kubeconfig_for(self, name: str, *, user: str, groups: tuple[str, ...] = ()) -> Path:
         """A kubeconfig with a client certificate for another identity, for example that of a service account."""

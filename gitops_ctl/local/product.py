@@ -122,13 +122,13 @@ class LocalManager:
         await self._spawn(None)
         self._keeping = asyncio.create_task(self._keep(), name="keep the manager")
 
-    async def stop(self) -> None:
-        """End it, with its time to finish; nothing happens when it was never started."""
+    async def stop(self, *, graceful: bool = True) -> None:
+        """End it, with its time to finish if `graceful`; nothing happens when it was never started."""
         if self._keeping is not None:
             self._keeping.cancel()
             with suppress(asyncio.CancelledError):
                 await self._keeping
-        await self._family.stop()
+        await self._family.stop(graceful=graceful)
 
     async def _spawn(self, before: Exit | None) -> None:
         await self._family.spawn(self._spec)

@@ -99,12 +99,12 @@ class Family:
         done, _ = await asyncio.wait([task for _, _, task in self._running], return_when=asyncio.FIRST_COMPLETED)
         return next(task.result() for _, _, task in self._running if task in done)
 
-    async def stop(self) -> None:
-        """End all processes, the youngest first, each with its time to finish; then nothing of them is left."""
+    async def stop(self, *, graceful: bool = True) -> None:
+        """End all processes, the youngest first, each with its time to finish if `graceful`; then nothing of them is left."""
         while self._running:
             spec, process, task = self._running[-1]
             signal_group(process.pid, signal.SIGTERM)
-            await asyncio.wait([task], timeout=spec.grace_s)
+            await asyncio.wait([task], timeout=spec.grace_s if graceful else 0)
             signal_group(process.pid, signal.SIGKILL)
             await task
             self._running.pop()

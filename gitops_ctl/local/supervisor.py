@@ -119,6 +119,7 @@ class _System:
         self._clock = clock
         self._forge = GiteaServer(job.forge, folder.forge, clock=clock) if job.forge else None
         self._manager: LocalManager | None = None
+        self._takes_writes = True
 
     async def start(self) -> None:
         """Start everything and write down what runs.
@@ -152,18 +153,20 @@ class _System:
         tasks = [asyncio.create_task(each) for each in watched]
         try:
             await _first(*tasks)
-            return next(task.result() for task in tasks if task.done())
+            ended = next(task.result() for task in tasks if task.done())
+            self._takes_writes = ended.name not in {"etcd", "kube-apiserver"}
+            return ended
         finally:
             for task in tasks:
                 task.cancel()
 
     async def stop(self) -> None:
-        """The manager first, so that it can release its Lease."""
+        """The manager first, so that it can release its Lease.  Nobody gets time for last writes that nothing would take."""
         if self._manager is not None:
-            await self._manager.stop()
+            await self._manager.stop(graceful=self._takes_writes)
         if self._forge is not None:
             await self._forge.stop()
-        await self.plane.stop()
+        await self.plane.stop(graceful=self._takes_writes)
 
     def _state(self, *, manager: int) -> SystemState:
         state = replace(_state(self._job, self.plane), manager=manager)
