@@ -29,6 +29,7 @@ SERVER, JOURNAL = "server", "journal"
 MUTATIONS = frozenset({"Install", "Activate", "Commit"})
 OUTAGE_S = 300.0
 LATE_S = 40.0
+_MOST_YIELDS = 20_000
 AT_ONCE = ", acted upon at once"
 """Ends the name of an action that a manager acts upon before the process at the point goes on."""
 
@@ -104,7 +105,8 @@ class Process:
         self.actor = actor
         self.dead = self.in_flight = False
         self._world = world
-        self._requests = 0
+        # Counted apart while the world is frozen: what goes on then must not wait for the request that stands still.
+        self._requests = {False: 0, True: 0}
         self.client = self._client()
 
     def _client(self) -> KubeClient:
@@ -119,11 +121,12 @@ class Process:
             return answer
 
         async def once(call: Call, authorization: str) -> bytes:
-            self._requests += 1
+            is_frozen = self._world.is_frozen
+            self._requests[is_frozen] += 1
             try:
                 answer = await self.ask(SERVER, call.verb, partial(served, call, authorization), subject=call.path)
             finally:
-                self._requests -= 1
+                self._requests[is_frozen] -= 1
             self.in_flight &= b'"phase"' not in (call.body or b"")
             return answer
 
@@ -132,9 +135,12 @@ class Process:
 
     async def requests_answered(self) -> None:
         """Let the requests end that its other tasks have begun, or are about to begin."""
-        await asyncio.sleep(0)
-        while self._requests:
+        is_frozen = self._world.is_frozen
+        for _ in range(_MOST_YIELDS):
             await asyncio.sleep(0)
+            if not self._requests[is_frozen]:
+                return
+        self._world.laws.require(False, "a request never ends")
 
     async def ask(self, peer: str, verb: str, effect: Effect[T], *, subject: str = "") -> T:
         """One request or call, with what is to happen at its point."""

@@ -113,7 +113,7 @@ class RolloutWorld(AdmissionWorld):
         self.log: list[str] = []
         self.persons, self.laws = Persons(self, decides=decides), Laws(self)
         self.worker = Worker(self, "journal-id", {})
-        self._is_frozen = False
+        self.is_frozen = False
         self.api.store.listeners.append(self._written)
 
     def _switch(self, name: str, layout: str) -> MemorySwitch:
@@ -155,7 +155,7 @@ class RolloutWorld(AdmissionWorld):
 
     def pass_by(self, process: Process, peer: str, verb: str, subject: str) -> str:
         """Note a point; the kind of what happens there, empty for nothing."""
-        if self._is_frozen:
+        if self.is_frozen:
             return ""
         at = At(self.turn, self._index, process.actor, peer, verb, subject, process.in_flight)
         self._index += 1
@@ -177,11 +177,11 @@ class RolloutWorld(AdmissionWorld):
         await self._meanwhile(["manager"] * 2 if at_once else [])
 
     async def _meanwhile(self, actors: list[str]) -> None:
-        self._is_frozen = True
+        self.is_frozen = True
         for actor in actors:
             self.quiet = 0
             await self._turn_of(actor)
-        self._is_frozen = False
+        self.is_frozen = False
 
     # ---- turns ----
 
@@ -340,7 +340,7 @@ class RolloutWorld(AdmissionWorld):
         for name, text in to.switches.items():
             self.switches[name]._text = text
         self.clock.now_s, self.turn, self._ids_given, self.quiet = to.now_s, to.turn, to.ids, to.quiet
-        self.memo, self.away_until_s, self._is_frozen = FleetMemo(), dict(to.away_until_s), False
+        self.memo, self.away_until_s, self.is_frozen = FleetMemo(), dict(to.away_until_s), False
         self.events, self.points, self.under_way, self.log, self.api.audit = [], [], [], [], []
         self.worker = Worker(self, to.journal_id, to.claims)
         self.worker.sights.update(to.sights)
