@@ -74,7 +74,7 @@ def summary(known: Catalogue, *, good: Iterable[str], bad: Iterable[str]) -> tup
 def _run_tests() -> tuple[set[str], set[str]]:
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder) / "report.xml"
-        plugin = ["-p", "tools.fault_tests", "-n", "2", "--dist", "loadfile", "--no-loadscope-reorder"]
+        plugin = ["-p", "tools.fault_tests", "-n", "4", "--dist", "loadfile", "--no-loadscope-reorder"]
         command = [sys.executable, "-m", "pytest", *plugin, "-m", "not soak", "-q"]
         subprocess.run([*command, "--junit-xml", str(report)], cwd=ROOT, check=False)
         return outcomes(report.read_text())

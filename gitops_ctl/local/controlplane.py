@@ -9,7 +9,7 @@ import asyncio
 import ssl
 from collections.abc import Mapping
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
@@ -23,14 +23,11 @@ from gitops_ctl.local.certificates import Authority, service_account_key, write_
 from gitops_ctl.local.kwok import Kwok, kwok_argv, node_named
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.supervise import Exit, Family, ProcessSpec
+from gitops_ctl.local.supervise import FEWER_COLLECTIONS, Exit, Family, ProcessSpec
 
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
 _PORT_TAKEN = "address already in use"
-
-_FEWER_COLLECTIONS = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
-"""Its heap is small beside the memory of a machine: a sixth less CPU for some hundred MiB, and never past the limit by choice."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -250,8 +247,7 @@ class ControlPlane:
             "endpoint-reconciler-type": "none",
             "event-ttl": self._options.event_ttl,
         }
-        spec = self._spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._audit_flags())
-        return replace(spec, environment=_FEWER_COLLECTIONS)
+        return self._spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._audit_flags())
 
     def _audit_flags(self) -> dict[str, object]:
         if not self._options.audit:
@@ -293,7 +289,7 @@ class ControlPlane:
 
     def _spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
         argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()))
-        return ProcessSpec(name, argv, self.folder.logs / f"{name}.log")
+        return ProcessSpec(name, argv, self.folder.logs / f"{name}.log", environment=FEWER_COLLECTIONS)
 
 
 def issue_kubeconfig(

@@ -34,7 +34,7 @@ from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.published import Published, published_folder
 from gitops_ctl.local.recipes import GITEA
-from gitops_ctl.local.supervise import Exit, Family, ProcessSpec, log_tail
+from gitops_ctl.local.supervise import FEWER_COLLECTIONS, Exit, Family, ProcessSpec, log_tail
 
 if TYPE_CHECKING:
     from gitops_ctl.local.giteaclient import GiteaClient
@@ -276,7 +276,13 @@ class GiteaServer:
     def _environment(self) -> Mapping[str, str]:
         # Git of its own reads no configuration of the user, and its own work folder is the one of the file.
         home = str(self.folder.path / "home")
-        return {"HOME": home, "GIT_CONFIG_NOSYSTEM": "1", "GITEA_WORK_DIR": str(self.folder.path), "LC_ALL": "C.UTF-8"}
+        return {
+            "HOME": home,
+            "GIT_CONFIG_NOSYSTEM": "1",
+            "GITEA_WORK_DIR": str(self.folder.path),
+            "LC_ALL": "C.UTF-8",
+            **FEWER_COLLECTIONS,
+        }
 
     async def _command(self, *arguments: str) -> str:
         """Output of one of its commands."""
@@ -354,6 +360,8 @@ def _configuration(folder: GiteaFolder, *, static: Path, server: Mapping[str, st
             name: {"ENABLED": "false"}
             for name in ("actions", "packages", "cron", "cron.update_checker", "mailer", "oauth2")
         },
+        # Queues on disk are polled, with pauses of up to two seconds.
+        "queue": {"TYPE": "channel"},
         "indexer": {"ISSUE_INDEXER_TYPE": "db"},
         "repository": {"DEFAULT_BRANCH": "main"},
         "repository.signing": _signing(folder, signing_key),

@@ -18,6 +18,9 @@ from pathlib import Path
 _SHIM = Path(__file__).with_name("child.py")
 _TAIL_BYTES = 4096
 
+FEWER_COLLECTIONS: Mapping[str, str] = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
+"""For Go programs, whose heaps are small beside a machine's memory: a sixth less CPU, and never past the limit by choice."""
+
 
 @dataclass(frozen=True, slots=True)
 class ProcessSpec:

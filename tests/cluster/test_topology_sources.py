@@ -3,6 +3,7 @@
 import json
 import secrets
 from collections.abc import AsyncIterator, Mapping
+from functools import partialmethod
 from typing import Any
 
 import pytest
@@ -167,7 +168,7 @@ async def test_a_status_that_was_planned_from_an_older_source_is_not_stored(plan
 async def test_a_source_goes_after_its_features_which_are_more_than_a_page(
     plane: Plane, audit_log: AuditLog, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("gitops_ctl.kube.transport.PAGE_SIZE", 5)
+    monkeypatch.setattr(KubeClient, "collect", partialmethod(KubeClient.collect, page_size=5))
     plane.nodes = {f"gpu-{number:02}": plane.mark for number in range(12)}
     await plane.publish(snapshot(dict.fromkeys(plane.nodes, HALL)))
     await plane.source()

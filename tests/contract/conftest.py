@@ -56,13 +56,12 @@ def _encoded(text: str) -> str:
 
 
 @pytest.fixture
-async def place(api: Api) -> AsyncIterator[str]:
-    """The path of a namespace of this test alone."""
+async def place(api: Api) -> str:
+    """The path of a namespace of this test alone; it goes with its server."""
     path = f"/api/v1/namespaces/{random_name('contract')}"
     made = await api.create("/api/v1/namespaces", {"metadata": {"name": path.rpartition("/")[2]}})
     assert made.status == 201, made.body
-    yield path
-    await api.delete(path)
+    return path
 
 
 @pytest.fixture

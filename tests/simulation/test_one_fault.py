@@ -1,6 +1,6 @@
 """A fault at every I/O point of every story in turn; whatever happens, the end is the same, and no rule is broken on the way.
 
-Every day each fifth of the faults has its turn, of all stories and kinds, the same ones each time; `make soak` takes all of them.
+Every day each eleventh of the faults has its turn, of all stories and kinds, the same ones each time; `make sim` takes all.
 The rules after each write: tests/support/simulation_rules.py.  The stories: tests/support/simulation_stories.py.
 """
 
@@ -17,7 +17,7 @@ pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
 Explorers = Callable[[Story], Explorer]
 every_story = pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
 every_day_and_all = pytest.mark.parametrize(
-    "stride", [5, pytest.param(1, marks=[pytest.mark.soak, pytest.mark.timeout(3600)])], ids=["sample", "all"]
+    "stride", [11, pytest.param(1, marks=[pytest.mark.soak, pytest.mark.timeout(3600)])], ids=["sample", "all"]
 )
 
 

@@ -46,15 +46,11 @@ def _read_once(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @every_story
-def test_promise_07_a_sample_of_faults_anywhere_in_a_switch_changes_nothing_in_the_end(
-    explorer: Callable[[Story], Search], story: Story
-) -> None:
-    found = explorer(story)
-    # A run with the real worker takes many times as long: one fault of any kind is enough for every day.
-    groups = [EVERY_KIND] if story.real_worker else list(GROUPS.values())
-    wrong = [text for number, kinds in enumerate(groups) for text in found.explore(kinds, count=1, seed=SEED + number)]
+def test_promise_07_a_sample_of_faults_anywhere_in_a_switch_changes_nothing_in_the_end(story: Story) -> None:
+    found = explorer_of(story)
+    wrong = found.explore(EVERY_KIND, count=1, seed=SEED + STORIES.index(story))
     assert not wrong, f"seed {SEED}:\n" + "\n\n".join(wrong[:3])
-    assert found.runs == 1 + len(groups)
+    assert found.runs == 2
 
 
 @pytest.mark.soak

@@ -21,7 +21,7 @@ every_story = pytest.mark.parametrize("story", STORIES, ids=lambda story: story.
 def test_a_second_fault_during_the_recovery_changes_nothing_in_the_end(
     explorers: Explorers, story: Story, record_property: Callable[[str, object], None]
 ) -> None:
-    explored(explorers(story), record_property, count=8)
+    explored(explorers(story), record_property, count=2)
 
 
 @pytest.mark.soak

@@ -13,7 +13,7 @@ import re
 import secrets
 import ssl
 import sys
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from pathlib import Path
@@ -159,13 +159,15 @@ async def _shared_control_plane(directory: Path) -> ControlPlaneHandle:
 
 
 @pytest.fixture
-def namespace(control_plane: ControlPlaneHandle, request: pytest.FixtureRequest) -> str:
+def namespace(control_plane: ControlPlaneHandle, request: pytest.FixtureRequest) -> Iterator[str]:
     """A namespace of this test alone.  It goes with the control plane: to remove it takes a hundred requests, of each kind that there is."""
     words = re.sub("[^a-z0-9]+", "-", request.node.name.lower()).strip("-")[:40].strip("-")
     name = f"{words}-{secrets.token_hex(3)}"
     made = control_plane.request("POST", "/api/v1/namespaces", {"metadata": {"name": name}})
     assert made.status == 201, made.body
-    return name
+    yield name
+    # The manager of each later test would list what a Sync has left.
+    control_plane.request("DELETE", f"/api/v1/namespaces/{name}/configmaps?labelSelector=gitops-ctl.dev/owner")
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from typing import Any
 from tests.support.processes import processes_of, until
 
 STILL = "Still running; Ctrl-C ends it."
-LISTENING, SAMPLE_S = "0A", 0.1
+LISTENING, SAMPLE_S = "0A", 0.2
 
 
 @dataclass

@@ -45,16 +45,16 @@ NOT_BESIDE_EACH_OTHER = {
 }
 """Files that install rules for Nodes on the shared control plane: such rules know no namespace, and would judge the others' Nodes."""
 LONGEST = (
-    "tests/e2e/test_rollout_demo.py",
     *("tests/cluster/test_switch_executor_with_worker.py", "tests/cluster/test_switch_worker_acts.py"),
     *(
         "tests/cluster/test_rbac_process.py",
         "tests/cluster/test_rbac_manager.py",
         "tests/peers/test_proposals_gitea.py",
     ),
+    "tests/e2e/test_rollout_demo.py",
     *("tests/cluster/test_local_up_down.py", "tests/e2e/test_cni_switch.py", "tests/e2e/test_topology_demo.py"),
     *("tests/peers/test_topology_migration.py", "tests/peers/test_forge_merges_gitea.py"),
-    *("tests/peers/test_topology_webhooks.py", "tests/cluster/test_sync_waiting.py"),
+    *("tests/peers/test_topology_webhooks.py", "tests/cluster/test_sync_thousands.py"),
     *("tests/peers/test_gitea_adapter_reviews.py", "tests/cluster/test_cli_up.py", "tests/peers/test_telling_gitea.py"),
     *("tests/cluster/test_cli_diff.py", "tests/peers/test_gitea_adapter.py", "tests/cluster/test_cli_commands.py"),
     *("tests/cluster/test_promise_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
@@ -184,6 +184,7 @@ def pytest_collection() -> Generator[None, object, object]:
         return (yield)
     finally:
         gc.freeze()
+        gc.set_threshold(20_000, 20, 20)
         gc.enable()
 
 

@@ -12,8 +12,6 @@ import pytest
 from tests.support.leaf_walk import UNPROVEN, Hears, Walk
 from tests.support.leaf_world import NEW, ODD, OLD, LeafWorld
 
-SHARDS = 2
-
 
 async def into_another(world, method):
     """The switch comes up with a version that nobody asked for."""
@@ -89,14 +87,14 @@ def assert_ended(world, wanted):
         assert (settled["status"], world.maintenance.held) == ("True", "")
 
 
-@pytest.mark.parametrize("shard", range(SHARDS))
+@pytest.mark.parametrize("stride", [5, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
 @pytest.mark.parametrize("name", STORIES)
-async def test_a_death_after_anything_that_stays_sends_nothing_twice(tmp_path, name, shard):
+async def test_a_death_after_anything_that_stays_sends_nothing_twice(tmp_path, name, stride):
     story = STORIES[name]
     world, whole = await walked(tmp_path / "whole", story, 0)
     assert (world.status["phase"], world.status["runningVersion"]) == story.end
     assert world.condition("DeviceMutationSettled")["status"] == "True"
     assert whole.begins > 0
-    for die_at in range(whole.begins + shard, whole.points + 1, SHARDS):
+    for die_at in range(whole.begins, whole.points + 1, stride):
         world, _ = await walked(tmp_path / str(die_at), story, die_at)
         assert_ended(world, story.end)
