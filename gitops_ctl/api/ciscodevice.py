@@ -144,6 +144,16 @@ class DeviceSpec(OpenPart):
         ),
     )
 
+    @rule(
+        "!has(self.xe) || !has(self.xe.gnoi) || !has(self.xe.gnoi.certificateProvisioning) || "
+        "(has(self.gnoi) && has(self.gnoi.transportSecurity) && self.gnoi.transportSecurity == 'tls')",
+        message="xe.gnoi.certificateProvisioning needs gnoi.transportSecurity: tls",
+    )
+    def _provisions_xe_for_tls(self) -> bool:
+        if self.xe is None or self.xe.gnoi is None or self.xe.gnoi.certificate_provisioning is None:
+            return True
+        return self.gnoi is not None and self.gnoi.transport_security == "tls"
+
 
 _NODE_NAME: Final = "(has({0}.spec.nodeName) ? {0}.spec.nodeName : {0}.metadata.name)"
 

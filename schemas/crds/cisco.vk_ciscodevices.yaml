@@ -283,6 +283,9 @@ spec:
             - address
             type: object
             x-kubernetes-validations:
+            - message: 'xe.gnoi.certificateProvisioning needs gnoi.transportSecurity: tls'
+              rule: '!has(self.xe) || !has(self.xe.gnoi) || !has(self.xe.gnoi.certificateProvisioning) || (has(self.gnoi)
+                && has(self.gnoi.transportSecurity) && self.gnoi.transportSecurity == ''tls'')'
             - message: 'physicalIdentity is written once: another chassis is another CiscoDevice'
               rule: '!has(oldSelf.physicalIdentity) || (has(self.physicalIdentity) && self.physicalIdentity == oldSelf.physicalIdentity)'
           status:

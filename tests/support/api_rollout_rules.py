@@ -409,9 +409,19 @@ _DEVICE_CASES = (
         cel=True,
     ),
     _device(
+        "provisioning of the driver needs tls",
+        {"gnoi": {"transportSecurity": "tls"}, "xe": {"gnoi": {"certificateProvisioning": _PROVISIONED}}},
+        {"gnoi": {"transportSecurity": "auto"}, "xe": {"gnoi": {"certificateProvisioning": _PROVISIONED}}},
+        "xe.gnoi.certificateProvisioning needs gnoi.transportSecurity: tls",
+        cel=True,
+    ),
+    _device(
         "provisioning replaces",
-        {"xe": {"gnoi": {"certificateProvisioning": _PROVISIONED}}},
-        {"xe": {"gnoi": {"certificateProvisioning": {**_PROVISIONED, "replaceTargetCABundle": False}}}},
+        {"gnoi": {"transportSecurity": "tls"}, "xe": {"gnoi": {"certificateProvisioning": _PROVISIONED}}},
+        {
+            "gnoi": {"transportSecurity": "tls"},
+            "xe": {"gnoi": {"certificateProvisioning": {**_PROVISIONED, "replaceTargetCABundle": False}}},
+        },
         "Unsupported value",
     ),
     _device_status(
