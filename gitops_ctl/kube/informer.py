@@ -6,6 +6,8 @@ Rules that make it hold (H08, H09, H17, H18, gitops.md, section 13):
     closes every stream at once, or answers 410 to each, therefore never causes a storm.
   * Silence for 75 s ends a stream; two silent streams in a row end in a full list, because a server that was restored from
     a backup accepts our version and says nothing.
+  * A server that was away is listed again: it may have been restored, and once its versions have caught up with ours a
+    resumed stream looks healthy and never tells what went back.  Only a stream that ended, broke or was throttled is resumed.
   * A kind that is not served, or may not be read, is not known: the cache stays, but `usable` is False.
 """
 
@@ -21,13 +23,13 @@ from typing import Any, Final, Generic, TypeVar
 
 import structlog
 
-from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
+from gitops_ctl.core.errors import Forbidden, GitopsError, RateLimited, Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.answers import Gone, KindNotServed
 from gitops_ctl.kube.cache import Cache, Change, Entry, changes_of_event, diff_relist, is_mass_removal
 from gitops_ctl.kube.mapper import Resource
-from gitops_ctl.kube.transport import IDLE_S, PAGE_SIZE, KubeClient, StreamSilent, WatchEvent
+from gitops_ctl.kube.transport import IDLE_S, PAGE_SIZE, KubeClient, StreamBroken, StreamSilent, WatchEvent
 
 T = TypeVar("T")
 Handler = Callable[[Change[T]], None]
@@ -164,16 +166,16 @@ class Informer(Generic[T]):
     async def _round(self) -> None:
         try:
             await self._attempt()
-        except Gone as error:
-            self._version = None
-            await self._back_off(State.BACKOFF, error)
         except KindNotServed as error:
             self._lose_sight()
             await self._back_off(State.ABSENT, error)
         except Forbidden as error:
             self._lose_sight()
             await self._back_off(State.FORBIDDEN, error)
+        except (StreamClosedEarly, RateLimited) as error:
+            await self._back_off(State.BACKOFF, error)
         except GitopsError as error:
+            self._version = None
             await self._back_off(State.BACKOFF, error)
 
     async def _attempt(self) -> None:
@@ -291,6 +293,9 @@ class Informer(Generic[T]):
                     self._take(event)
         except StreamSilent:
             self._count_silence(alive=alive)
+        except StreamBroken:
+            # As one that ended: a pause before the next could hide that the server is away.
+            self.counts["broken"] += 1
         finally:
             if self._client.clock.boot_s() - began_s >= self._timing.healthy_s:
                 self._recovered()

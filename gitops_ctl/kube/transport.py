@@ -74,6 +74,10 @@ class StreamSilent(Unavailable):
     """Nothing came for longer than the server may be silent."""
 
 
+class StreamBroken(Unavailable):
+    """The connection of a stream that the server had accepted was lost."""
+
+
 class _Line(msgspec.Struct):
     # Any: the tree of an object; `JsonObject` is an alias that msgspec cannot build.
     type: str
@@ -256,7 +260,8 @@ class KubeClient:
             Gone: the version is too old, whether the server says so as a status or as an event.
             StreamSilent: no complete line for `idle_s`, however many bytes came.
             ProtocolFailed: a line is too long or no JSON.
-            TransientError: the stream broke; resume from the last version.
+            StreamBroken: resume from the last version.
+            TransientError: the server is away, busy or failing.
         """
         query = _query(
             watch="true",
@@ -285,7 +290,7 @@ class KubeClient:
             except TimeoutError as error:
                 raise StreamSilent(f"silent for {idle_s:g} s", subject=call.subject) from error
             except (aiohttp.ClientError, OSError) as error:
-                raise translated(error, call) from error
+                raise StreamBroken(translated(error, call).message, subject=call.subject) from error
             if not chunk:
                 return
             for line in splitter.feed(chunk):

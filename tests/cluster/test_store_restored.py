@@ -6,7 +6,6 @@ In scope: H17 with etcd and kube-apiserver of its own.  The same against the dou
 import shutil
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -16,7 +15,7 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.controlplane import ControlPlane, Options
 from tests.support.cluster import ControlPlaneHandle
-from tests.support.sync_cluster import TIMING, Bench, bench, until
+from tests.support.sync_cluster import Bench, bench, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -57,8 +56,6 @@ async def test_H17_a_store_that_goes_back_to_a_backup_is_brought_up_to_date_and_
 ) -> None:
     backup = tmp_path / "backup"
     site.push(site.config_maps(30))
-    # The restored server accepts the newer version of our watches and says nothing; silence ends in a full list.
-    await site.restart(timing=replace(TIMING, idle_s=4.0, healthy_s=1.0))
     await site.sync(prune=PRUNE)
     await site.until_ready()
     await site.until_idle()

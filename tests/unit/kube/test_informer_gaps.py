@@ -114,16 +114,32 @@ async def test_H09_a_stream_that_is_closed_at_once_costs_at_most_ten_requests_in
     assert 1 + rounds_in_a_minute(found.clock) <= 10
 
 
+@pytest.mark.parametrize("cut", [False, True], ids=["end", "cut"])
 async def test_H09_a_healthy_stream_that_ends_is_resumed_at_once_from_the_last_version(
-    server: KubeServer, hold: asyncio.Event
+    server: KubeServer, hold: asyncio.Event, *, cut: bool
 ) -> None:
     server.on("GET", PATH, reply(200, a_list(an_object("a"))))
-    server.on(WATCH, PATH, stream(event("ADDED", an_object("b", version="11")), bookmark("17")), stream(hold=hold))
+    server.on(
+        WATCH, PATH, stream(event("ADDED", an_object("b", version="11")), bookmark("17"), cut=cut), stream(hold=hold)
+    )
     async with watching(server) as found:
         await until(lambda: server.count("GET", PATH, watch=True) == 2)
     assert [seen.query["resourceVersion"] for seen in server.requests if "watch" in seen.query] == ["10", "17"]
     assert found.clock.slept == []
     assert server.count("GET", PATH) == 1
+
+
+@pytest.mark.parametrize(("status", "names"), [(503, {"restored"}), (502, {"restored"}), (429, {"a"})])
+async def test_H17_a_server_that_was_away_is_listed_again_and_one_that_was_busy_is_not(
+    server: KubeServer, hold: asyncio.Event, status: int, names: set[str]
+) -> None:
+    """A restored store whose versions have caught up with ours is neither silent nor does it answer 410."""
+    server.on("GET", PATH, reply(200, a_list(an_object("a"))), reply(200, a_list(an_object("restored"))))
+    caught_up = stream(event("ADDED", an_object("later", version="11")), hold=hold)
+    server.on(WATCH, PATH, reply(status, status_object(status, "")), caught_up)
+    async with watching(server) as found:
+        await until(lambda: "later" in found.names)
+    assert found.names == {*names, "later"}
 
 
 async def test_H09_events_that_come_again_after_a_resume_reach_no_handler_twice(
