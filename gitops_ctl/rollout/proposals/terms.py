@@ -10,13 +10,9 @@ from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import bool_at, int_at, object_at, text_at
 from gitops_ctl.fleet.evidence import Rules
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
+from gitops_ctl.rollout.proposals.platforms import PROFILES, unverified
 
 _MOST_NAMES = 10
-_UNVERIFIED = (
-    "an install of the standby supervisor by itself, where a switch asks for that",
-    "whether a switch needs the install commit, which is sent unless it shows itself committed",
-)
-"""What an upgrade relies on and the vendor does not document (devices.md, section 15.3)."""
 
 
 def plan_lines(campaign: CampaignState, allowed: Mapping[str, Sequence[str]]) -> Iterator[str]:
@@ -30,7 +26,8 @@ def plan_lines(campaign: CampaignState, allowed: Mapping[str, Sequence[str]]) ->
     yield from _gates(campaign)
     yield from _risk_groups(campaign)
     yield from _networks(allowed)
-    yield f"Unverified on real switches: {'; '.join(_UNVERIFIED)}"
+    if unproven := "; ".join(unverified(text_at(campaign.plan.tree, "targetVersion"), PROFILES)):
+        yield f"Unverified on real switches: {unproven}"
 
 
 def _budgets(campaign: CampaignState) -> Iterator[str]:

@@ -130,6 +130,7 @@ def test_what_the_plan_relies_on_and_no_real_switch_has_shown_is_told() -> None:
     (line,) = (line for line in text_of(campaign()).splitlines() if line.startswith(told))
     assert "install of the standby supervisor" in line
     assert "install commit" in line
+    assert "(IOS-XE 17, as of 20" in line
 
 
 def test_the_network_gate_is_told_with_what_it_asks_for() -> None:
