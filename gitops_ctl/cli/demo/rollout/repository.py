@@ -76,10 +76,11 @@ def _inventory() -> list[str]:
 
 
 def write_fleet(repository: Repository, ports: Mapping[str, Ports]) -> None:
-    """The fleet policy, and the switches at the addresses of their stand-ins."""
+    """The fleet policy, and the switches that have a stand-in, at its address."""
     repository.copy(f"{_FOLDER}/policy")
     for file in _inventory():
-        trees = [at_loopback(tree, ports) for tree in example_documents(file)]
+        played = (tree for tree in example_documents(file) if text_at(tree, "metadata", "name") in ports)
+        trees = [at_loopback(tree, ports) for tree in played]
         repository.write(file, yaml.safe_dump_all(trees, sort_keys=False))
 
 

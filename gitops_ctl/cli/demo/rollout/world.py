@@ -7,7 +7,7 @@ the Pods of the workers run.
 import asyncio
 import json
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import AsyncIterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Final
@@ -27,7 +27,8 @@ from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
 from gitops_ctl.local.controlplane import Options, issue_kubeconfig
 from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.product import PRODUCT_MANAGER, LocalManager, install_product, manager_process
-from gitops_ctl.local.switches import Switches
+from gitops_ctl.local.supervise import ProcessSpec
+from gitops_ctl.local.switches import Switch, Switches
 from gitops_ctl.local.talosmachines import find_checkout
 
 FAILING: Final = "access-a2"
@@ -61,11 +62,28 @@ class RolloutWorld(ForgeWorld):
 
 async def rollout_world(stage: Stage) -> RolloutWorld:
     """Start everything, with the fleet signed and pushed."""
+    world = await rollout_site(stage, example_switches({FAILING: (SECOND.image.version,)}))
+    stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
+    manager = LocalManager(rollout_manager(world.cluster), clock=stage.clock, on_change=lambda _pid, _exit: None)
+    stage.stack.push_async_callback(manager.stop)
+    await manager.start()
+    async for worker in rollout_workers(stage, world.cluster, world.switches):
+        await stage.spawn(worker)
+    return world
+
+
+async def rollout_cluster(stage: Stage) -> Cluster:
+    """Start control plane and forge, with the data that they had when they were stopped."""
+    return await stage.cluster("system", Options(nodes=1, node_names=(_NODE,), durable=False), forge=True)
+
+
+async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
+    """Everything but the processes of the product, for these switches of the example."""
     checkout = find_checkout()
     switches = Switches(stage.home / "switches", checkout=checkout, clock=stage.clock)
     stage.stack.push_async_callback(switches.stop)
-    await switches.start(example_switches({FAILING: (SECOND.image.version,)}), (FIRST.image, SECOND.image))
-    cluster = await stage.cluster("system", Options(nodes=1, node_names=(_NODE,), durable=False), forge=True)
+    await switches.start(fleet, (FIRST.image, SECOND.image))
+    cluster = await rollout_cluster(stage)
     await install_product(cluster.client)
     repository = await on_forge(stage, cluster, TEAM)
     write_fleet(repository, switches.ports)
@@ -74,9 +92,6 @@ async def rollout_world(stage: Stage) -> RolloutWorld:
     stage.say(f"control plane: {cluster}")
     stage.say(f"forge: Gitea at {cluster.state.forge}")
     stage.say(f"switches: {len(switches.ports)} stand-ins, with gNOI over mutual TLS and NETCONF behind sshd")
-    stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
-    await _start_manager(stage, cluster)
-    await _start_workers(stage, cluster, switches)
     return RolloutWorld(stage, cluster, repository, switches)
 
 
@@ -117,15 +132,13 @@ def _volume() -> JsonObject:
     }
 
 
-async def _start_manager(stage: Stage, cluster: Cluster) -> None:
-    plain = manager_process(cluster.folder, url=cluster.state.url, clock=stage.clock)
-    process = replace(plain, argv=(*plain.argv, *_MANAGER))
-    manager = LocalManager(process, clock=stage.clock, on_change=lambda _pid, _exit: None)
-    stage.stack.push_async_callback(manager.stop)
-    await manager.start()
+def rollout_manager(cluster: Cluster) -> ProcessSpec:
+    """The process of a manager with managed topology."""
+    plain = manager_process(cluster.folder, url=cluster.state.url, clock=cluster.client.clock)
+    return replace(plain, argv=(*plain.argv, *_MANAGER))
 
 
-async def _start_workers(stage: Stage, cluster: Cluster, switches: Switches) -> None:
+async def rollout_workers(stage: Stage, cluster: Cluster, switches: Switches) -> AsyncIterator[ProcessSpec]:
     """A process for the Pod of each plane, with the token that the kubelet of its Node gets."""
     folder, url, user = cluster.folder, cluster.state.url, f"system:node:{_NODE}"
     kubelet = await stage.connect(
@@ -142,4 +155,4 @@ async def _start_workers(stage: Stage, cluster: Cluster, switches: Switches) -> 
             authority=folder.certs / "ca.crt",
             path=stage.home / f"worker-{plane}.kubeconfig",
         )
-        await stage.spawn(place.process(plane, pod, kubeconfig=kubeconfig))
+        yield place.process(plane, pod, kubeconfig=kubeconfig)
