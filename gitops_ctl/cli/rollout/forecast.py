@@ -105,12 +105,16 @@ def _count(number: int, noun: str) -> str:
     return f"{number} {noun if number == 1 else plural}"
 
 
+def _limit(number: int, word: str) -> str:
+    return f"{number} {word.removesuffix('s') if number == 1 else word}"
+
+
 def _budgets(plan: JsonObject) -> str:
     budgets, health = object_at(plan, "budgets"), object_at(plan, "health")
     transfers, unavailable = (int_at(budgets, name, default=1) for name in ("maxConcurrentTransfers", "maxUnavailable"))
     domains = [
         f"{text_at(item, 'topologyKey')}: "
-        + ", ".join(f"{item[name]} {word}" for name, word in _KINDS if isinstance(item.get(name), int))
+        + ", ".join(_limit(int_at(item, name), word) for name, word in _KINDS if isinstance(item.get(name), int))
         for item in objects_at(budgets, "domains")
     ]
     canary = int_at(health, "canarySoakSeconds") or DEFAULT_CANARY_SOAK_S
@@ -122,7 +126,7 @@ def _budgets(plan: JsonObject) -> str:
 def _fleet(found: PlanForecast) -> str:
     fleet = found.snapshot
     domains = [
-        f"{domain.key}: " + ", ".join(f"{limit} {word}" for limit, word in limits if limit is not None)
+        f"{domain.key}: " + ", ".join(_limit(limit, word) for limit, word in limits if limit is not None)
         for domain in fleet.domains
         for limits in [((domain.transfers, "transfers"), (domain.unavailable, "unavailable"))]
     ]
