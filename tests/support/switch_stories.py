@@ -137,6 +137,8 @@ async def from_a_base(world: World) -> None:
     await world.until(lambda: world.phase == "AwaitingCNIChange" and _reports(world) == {"KubeProxySwitchPending"})
     if any("rebootPaths" in world.get("talosmachines")[name]["status"] for name in PLANES):
         raise Broken("a machine whose switch is pending names paths for a reboot")
+    # Values that change before the pull request is asked for need none, and that is another end.
+    await world.until(lambda: bool(world.get("proposals")))
     world.live.change_cni("true")
     await succeeded(world)
     await world.until(lambda: _reports(world) == {"Observed"}, quiet_s=REST_S)
