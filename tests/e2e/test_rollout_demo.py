@@ -4,6 +4,7 @@ What must be shown of single parts is shown in tests/peers and tests/simulation;
 """
 
 import json
+import signal
 from collections.abc import Iterator
 from itertools import pairwise
 
@@ -68,7 +69,7 @@ def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(told
         assert all(end < begin for (_, end), (begin, _) in pairwise(spans)), one_at_a_time
 
 
-def test_ctrl_c_ends_it_and_leaves_nothing(told: Demo) -> None:
-    assert told.interrupt() == 130
+def test_sigterm_ends_it_and_leaves_nothing(told: Demo) -> None:
+    assert told.interrupt(signal.SIGTERM) == 130
     assert processes_of(str(told.folder)) == []
     assert not told.home.exists()

@@ -57,9 +57,9 @@ class Demo:
         self.process.wait()
         until(lambda: not processes_of(str(self.folder)), what="everything ended with the demo", timeout_s=30)
 
-    def interrupt(self) -> int:
-        """Ctrl-C; its exit code once nothing of it is left."""
-        self.process.send_signal(signal.SIGINT)
+    def interrupt(self, number: signal.Signals = signal.SIGINT) -> int:
+        """Ctrl-C, or another signal; its exit code once nothing of it is left."""
+        self.process.send_signal(number)
         code = self.process.wait(60)
         until(lambda: not processes_of(str(self.folder)), what="no process of the demo is left", timeout_s=15)
         return code

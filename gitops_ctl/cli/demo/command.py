@@ -1,6 +1,7 @@
 """`gitops-ctl demo` and its subcommands."""
 
 import asyncio
+import signal
 from functools import partial
 
 import click
@@ -23,6 +24,9 @@ _keep = click.option("--keep", is_flag=True, help="Leave everything running unti
 @click.pass_context
 def demo(context: click.Context, *, keep: bool) -> None:
     """Show the main job: from a signed commit to the cluster, and what is refused on the way."""
+    # SIGTERM ends it as Ctrl-C does: its folder, which holds keys, is removed.
+    before = signal.signal(signal.SIGTERM, lambda *_: signal.raise_signal(signal.SIGINT))
+    context.call_on_close(partial(signal.signal, signal.SIGTERM, before))
     if context.invoked_subcommand is None:
         asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=click.echo))
     elif keep:
