@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 @pytest.fixture(scope="module")
 def control_plane(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ControlPlaneHandle]:
     """One of its own: on the shared one the manager of every other test would list these objects."""
-    plane = started_plane(tmp_path_factory.mktemp("thousands"), Options(durable=False, controllers=False))
+    plane = started_plane(tmp_path_factory.mktemp("thousands"), Options(durable=False))
     yield plane
     stopped_plane(plane)
 
