@@ -14,6 +14,7 @@ from tests.support.whole_run import (
     pytest_configure_node,
     pytest_runtest_protocol,
     pytest_sessionfinish,
+    pytest_sessionstart,
     pytest_xdist_make_scheduler,
 )
 
@@ -35,6 +36,7 @@ __all__ = [
     "pytest_configure_node",
     "pytest_runtest_protocol",
     "pytest_sessionfinish",
+    "pytest_sessionstart",
     "pytest_xdist_make_scheduler",
 ]
 

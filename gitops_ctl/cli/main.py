@@ -127,7 +127,9 @@ def run(arguments: Sequence[str] | None = None) -> int:
 
 def main() -> None:
     """The program."""
-    sys.exit(run())
+    code = run()
+    gc.freeze()  # the interpreter would search everything for garbage, several times, on its way out
+    sys.exit(code)
 
 
 def _imported(module: str) -> ModuleType:

@@ -62,9 +62,12 @@ async def test_promise_10_a_source_whose_server_never_answers(world: Product, al
 
 
 @pytest.mark.slow
-async def test_promise_10_a_source_with_thousands_of_commits_to_verify(world: Product, alone_s: float) -> None:
+@pytest.mark.parametrize("count", [2000, pytest.param(5000, marks=pytest.mark.soak)])
+async def test_promise_10_a_source_with_thousands_of_commits_to_verify(
+    world: Product, alone_s: float, count: int
+) -> None:
     world.repo.git("checkout", "--quiet", "-b", "long")
-    world.repo.line(5000)
+    world.repo.line(count)
     author = f"{PLATFORM} <{PLATFORM}@example.net>"
     world.repo.commit({"x": "y"}, author=author, signer=world.keys[PLATFORM])
     world.repo.switch("main")

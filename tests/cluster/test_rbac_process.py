@@ -102,7 +102,11 @@ async def test_H13_a_stopped_leader_that_goes_on_later_writes_nothing_and_ends(m
     assert await managed.tenant.accepted() == commit
 
 
-@pytest.mark.parametrize("count", [1, 60, 250], ids=["at the first object", "early", "late"])
+@pytest.mark.parametrize(
+    "count",
+    [pytest.param(1, marks=pytest.mark.soak), 60, pytest.param(250, marks=pytest.mark.soak)],
+    ids=["at the first object", "early", "late"],
+)
 async def test_promise_07_sigkill_in_the_middle_of_an_apply_loses_nothing(managed: Managed, count: int) -> None:
     first = await managed.start("first", lease_s=4.0)
     await managed.tenant.until_applied(managed.tenant.root)

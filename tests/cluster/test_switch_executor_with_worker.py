@@ -85,7 +85,7 @@ async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end
         await plane.kill()
         await asyncio.sleep(0)
         # Where the claim was written and the apply not sent, the time of an apply passes before anybody goes on: no need to look all along.
-        world.start_worker("--observation-interval=3")
+        world.start_worker("--observation-interval=6")
         await plane.start()
         plane.publish()
         done = await plane.reached("Succeeded", timeout_s=300)

@@ -31,10 +31,11 @@ def namespace(control_plane: ControlPlaneHandle) -> str:
     return str(made.body["metadata"]["name"])
 
 
-async def test_H05_objects_of_others_are_waited_for_by_name(site: Bench) -> None:
+@pytest.mark.parametrize("count", [600, pytest.param(5000, marks=pytest.mark.soak)])
+async def test_H05_objects_of_others_are_waited_for_by_name(site: Bench, count: int) -> None:
     site.push(site.config_maps(1))
     checks = [{"kind": "ConfigMap", "name": f"theirs-{number}", "namespace": site.namespace} for number in range(3)]
-    others = iter([{"metadata": {"name": f"noise-{number}"}} for number in range(5000)])
+    others = iter([{"metadata": {"name": f"noise-{number}"}} for number in range(count)])
 
     async def fill() -> None:
         for body in others:
@@ -67,8 +68,8 @@ def job(site: Bench) -> str:
     )
 
 
-async def test_H03_H07_R13_R14_five_thousand_objects_end_and_their_record_is_in_shards(site: Bench) -> None:
-    count = 5000
+@pytest.mark.parametrize("count", [2100, pytest.param(5000, marks=pytest.mark.soak)])
+async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_shards(site: Bench, count: int) -> None:
     parts = [site.config_map(f"n{number:04}") for number in range(count)]
     site.push({f"part-{start:04}.yaml": "".join(parts[start : start + 100]) for start in range(0, count, 100)})
     site.push({"hook.yaml": job(site)})

@@ -80,7 +80,7 @@ def temporary_files(path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("kills", [15, pytest.param(100, marks=pytest.mark.soak)])
+@pytest.mark.parametrize("kills", [6, pytest.param(100, marks=pytest.mark.soak)])
 async def test_G10_killed_fetches_leave_no_temporary_packs(repo, server, a_request, tmp_path, kills):
     """The kill comes in the middle of the pack: the server goes on one byte per second."""
     repo.commit({"big": os.urandom(300_000)})

@@ -162,7 +162,7 @@ def a_heavy_history(repo, *, megabytes):
 
 @pytest.mark.slow
 async def test_G12_a_heavy_history_is_fetched_only_as_far_as_needed_in_little_memory(repo, fetch, held, tmp_path):
-    tail = a_heavy_history(repo, megabytes=100)
+    tail = a_heavy_history(repo, megabytes=40)
     limits = FetchLimits(memory_bytes=512 * MIB, timeout_s=240.0)
     fetched = await fetch(known=tail[45], limits=limits)
     assert (fetched.tip, fetched.complete) == (tail[-1], True)

@@ -350,10 +350,11 @@ async def test_a_fetch_stops_at_its_limits(server, transport, request_for, repo,
 
 
 async def test_a_fetch_that_needs_more_memory_than_it_may_have_is_ended(server, transport, request_for, repo):
+    repo.git("config", "core.compression", "0")
     large = os.urandom(60 * 1024**2)
     repo.commit({"large": large})
     repo.commit({"large": b"first" + large})
-    repo.git("repack", "-adq", config=["core.compression=0"])
+    repo.git("repack", "-adq")
     limits = replace(QUICK, memory_bytes=160 * 1024**2)
     error = await error_of(transport.fetch(request_for(server, known=repo.head("HEAD~2"), limits=limits)))
     assert isinstance(error, TransientError)

@@ -8,9 +8,11 @@ import asyncio
 import shutil
 from collections.abc import AsyncIterator
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
+from gitops_ctl.git import child, transport
 from tests.support.git_keys import SshKey
 from tests.support.gitea import GiteaHandle
 from tests.support.proposal_gitea import FILE, PORT, SWITCH, GiteaDesk, gitea_desk
@@ -290,7 +292,8 @@ async def test_P15_the_token_is_in_no_argument_environment_file_status_or_log(
             await asyncio.sleep(0.005)
 
     watching = asyncio.create_task(watch())
-    await desk.opened()
+    with mock.patch.object(transport, "start", child.start):
+        await desk.opened()
     watching.cancel()
     assert (False, True) in seen  # a child was looked at
     assert not any(has_token and is_child for has_token, is_child in seen)

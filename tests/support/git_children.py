@@ -11,6 +11,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.git import fetch_child
 from gitops_ctl.git.fetching import FetchRequest
 from gitops_ctl.git.transport import CHILD_MODULE
+from tests.support.git_forks import FORKS
 
 WAIT_S = 20.0
 Value = TypeVar("Value")
@@ -63,10 +64,8 @@ async def error_of(call: Awaitable[object]) -> Exception:
 def start_fetch(request: FetchRequest, scratch: Path) -> multiprocessing.process.BaseProcess:
     """A fetch in a process that starts in a few milliseconds, for tests that need very many; kill it, then join it."""
     scratch.mkdir(parents=True)
-    context = multiprocessing.get_context("forkserver")
-    context.set_forkserver_preload([fetch_child.__name__])
     document = {"task": "fetch", "scratch": str(scratch), "request": request.to_json()}
-    process = context.Process(target=_fetch, args=(document,), daemon=True)
+    process = FORKS.Process(target=_fetch, args=(document,), daemon=True)
     process.start()
     return process
 

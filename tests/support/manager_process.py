@@ -153,7 +153,8 @@ async def managed(
         config = await load_cluster(plane.kubeconfig, allow_exec=False)
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
         await install_crds(admin)
-        await put_all(admin, [tree for tree in install_objects() if tree["kind"] != "Deployment"], manager=PRODUCT)
+        rest = [tree for tree in install_objects() if tree["kind"] not in {"CustomResourceDefinition", "Deployment"}]
+        await put_all(admin, rest, manager=PRODUCT)
         authority = Authority()
         certificate = authority.issue(folder)
         server = stack.enter_context(HttpsGitServer(folder, certificate, users={"controller": PASSWORD}))

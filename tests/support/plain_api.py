@@ -98,9 +98,13 @@ class PlainApi:
         return self.request("DELETE", path)
 
 
+_have_our_kinds: set[str] = set()
+
+
 def install_crds(api: PlainApi, *, deadline_s: float = 30.0) -> None:
     """Our kinds on the server, strictly, and served when this returns.  Several callers at once do no harm."""
-    for model in ALL_KINDS:
+    server = api.get("/api/v1/namespaces/kube-system").body["metadata"]["uid"]
+    for model in () if server in _have_our_kinds else ALL_KINDS:
         crd: Any = crd_of(model)
         name, plural = crd["metadata"]["name"], crd["spec"]["names"]["plural"]
         reply = api.apply(f"{CRDS_PATH}/{name}?fieldValidation=Strict", crd)
@@ -109,6 +113,7 @@ def install_crds(api: PlainApi, *, deadline_s: float = 30.0) -> None:
         eventually(
             lambda path=f"/apis/{crd['spec']['group']}/v1alpha1/{plural}": api.get(path).status == 200, deadline_s
         )
+    _have_our_kinds.add(server)
 
 
 def eventually(holds: Any, deadline_s: float = 20.0) -> None:

@@ -24,6 +24,7 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.informer import Timing
 from gitops_ctl.kube.transport import KubeClient
+from tests.support.git_forks import forked_children
 from tests.support.git_keys import SshKey
 from tests.support.git_repos import RepoBuilder
 from tests.support.sync_cluster import RIGHTS, install_crds, until
@@ -304,6 +305,7 @@ async def product_world(
 ) -> AsyncIterator[Product]:
     """A tenant with a running product and an accepted root; import it (and `people`) into a test module to use it."""
     async with AsyncExitStack() as stack:
+        stack.enter_context(forked_children())
 
         async def connect(clock: Clock | None = None) -> KubeClient:
             config = await load_cluster(control_plane.kubeconfig, allow_exec=False)

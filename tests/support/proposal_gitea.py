@@ -18,9 +18,10 @@ from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.transport import KubeClient
 from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.forge_run import run_with
+from tests.support.git_forks import forked_children
 from tests.support.gitea import GiteaHandle, GiteaRepo
 from tests.support.proposal_room import PROPOSER, TIMING, Desk, ready_of
-from tests.support.sync_cluster import install_crds, until
+from tests.support.sync_cluster import DOMAINS, install_crds, until
 
 FILE = "values.yaml"
 SWITCH = (FILE, Edit(0, "/kubeProxyReplacement", "replace", False, True))
@@ -94,12 +95,13 @@ class GiteaDesk(Desk):
 async def gitea_desk(gitea: GiteaHandle, folder: Path) -> AsyncIterator[GiteaDesk]:
     """A tenant with a repository of its own and a running room; objects are in a server in memory."""
     async with AsyncExitStack() as stack:
+        stack.enter_context(forked_children())
         server = await stack.enter_async_context(FakeApiServer(ApiServer(lag=0)))
         config = ClusterConfig(server.url)
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
         manager = await stack.enter_async_context(KubeClient(config, component="manager"))
         await admin.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
-        await install_crds(admin)
+        await install_crds(admin, but=DOMAINS)
         repo = gitea.create_repo(f"fabric-{secrets.token_hex(4)}")
         desk = GiteaDesk(admin, manager, "lab", folder, gitea, repo)
         await desk.prepare()

@@ -23,7 +23,7 @@ from tests.support.forge_run import run_with
 from tests.support.git_bare import BareRemote
 from tests.support.git_keys import SshKey
 from tests.support.proposals import PURPOSE, REPLACE, TEXT, VALUES, LocalGit
-from tests.support.sync_cluster import install_crds, until
+from tests.support.sync_cluster import DOMAINS, install_crds, until
 
 TIMING = Timing(absent_s=0.2, absent_cap_s=0.4, backoff_s=0.1, confirm_s=0.5)
 SUBJECT = {"apiVersion": "ichor.maesh.dev/v1alpha1", "kind": "TalosCluster", "namespace": "lab", "name": "site-1"}
@@ -186,7 +186,7 @@ async def tenant(
     admin: KubeClient, manager: KubeClient, namespace: str, folder: Path, *, key: SshKey, plain: bool = False
 ) -> AsyncIterator[Tenant]:
     """A tenant with a running room."""
-    await install_crds(admin)
+    await install_crds(admin, but=DOMAINS)
     remote = BareRemote(folder)
     remote.commit({VALUES: TEXT})
     made = Tenant(admin, manager, namespace, folder, remote, FakeForge(remote), LocalGit(), key, plain=plain)

@@ -37,6 +37,8 @@ from tests.support.processes import pauses_s
 
 DEADLINE_S = 60.0
 CRDS = Path(__file__).resolve().parents[2] / "schemas" / "crds"
+DOMAINS = frozenset({"cisco.vk", "ops.cisco.vk", "ichor.maesh.dev", "worker.gpustack.ai"})
+"""Groups that sources, syncs and proposals do without; a server in memory takes long over their definitions."""
 SOURCE = "network"
 TIMING = Timing(absent_s=0.2, absent_cap_s=0.4, backoff_s=0.1, confirm_s=0.5)
 

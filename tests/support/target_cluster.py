@@ -57,7 +57,7 @@ SYSTEM = "/api/v1/namespaces/kube-system"
 APPS = "/apis/apps/v1/namespaces/kube-system"
 BINDING = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kube-proxy"
 INVENTORY = f"{SYSTEM}/configmaps/talos-bootstrap-manifests-inventory"
-SPEED = 0.5
+SPEED = 1.0
 
 
 @dataclass

@@ -31,6 +31,7 @@ from gitops_ctl.source.tellingroom import Options, Places, TellingRoom
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.forge_run import run_with
+from tests.support.git_forks import forked_children
 from tests.support.git_keys import SshKey
 from tests.support.gitea import GiteaHandle, GiteaRepo
 from tests.support.sync_cluster import install_crds, until
@@ -226,6 +227,7 @@ class Lab:
 async def lab_on(gitea: GiteaHandle, folder: Path, *, token: str = "") -> AsyncIterator[Lab]:
     """A tenant with a repository of its own and running rooms."""
     async with AsyncExitStack() as stack:
+        stack.enter_context(forked_children())
         server = await stack.enter_async_context(FakeApiServer(ApiServer(lag=0)))
         config = ClusterConfig(server.url)
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))

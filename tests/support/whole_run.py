@@ -11,10 +11,13 @@ and shows what is being built.
 import asyncio
 import gc
 import io
+import os
+import signal
 import sys
 from collections.abc import Callable, Coroutine, Generator
 from dataclasses import dataclass
 from functools import cache
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -29,6 +32,7 @@ from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.nfd import find_nfd
 from gitops_ctl.local.progress import LineProgress
 from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
+from gitops_ctl.local.state import SystemFolder
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
@@ -39,6 +43,8 @@ TURNS = {
     "tests/cluster/test_rbac_manager.py tests/cluster/test_rbac_process.py",
 }
 """Fixtures that one test at a time may have, whichever worker it runs on, and the files that ask for them."""
+PLANES = {"target_world": "target-plane", "managed": "manager-plane"}
+"""The folders of their control planes."""
 NOT_BESIDE_EACH_OTHER = {
     "nodes of devices": "tests/cluster/test_device_topology.py tests/cluster/test_device_workers.py "
     "tests/cluster/test_rollout_admission.py tests/cluster/test_rollout_room.py",
@@ -66,6 +72,7 @@ LONGEST = (
 _TURN_OF = {file: name for name, files in (TURNS | NOT_BESIDE_EACH_OTHER).items() for file in files.split()}
 _awaited = pytest.StashKey[set[str]]()
 _WARM = "components_are_built"
+_BY_TURN = "turns_stay_together"
 
 
 @dataclass(frozen=True, slots=True)
@@ -153,6 +160,7 @@ def are_built() -> bool:
 def pytest_configure_node(node: Any) -> None:
     """Asked once for all workers: they must come to the same order, also while something is being built."""
     node.workerinput[_WARM] = are_built()
+    node.workerinput[_BY_TURN] = node.config.getoption("dist") == "loadfile"
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
@@ -189,14 +197,26 @@ def pytest_collection() -> Generator[None, object, object]:
 
 
 @pytest.hookimpl(wrapper=True, tryfirst=True)
-def pytest_runtest_protocol(item: pytest.Item) -> Generator[None, object, object]:
-    """Before the first test that needs them, wait until the components are built."""
+def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> Generator[None, object, object]:
+    """Before the first test that needs them, wait until the components are built; after the last of a turn, end its control plane."""
     awaited = item.config.stash.setdefault(_awaited, set())
     for component in COMPONENTS:
         if component.name not in awaited and component.needed_by(item):
             awaited.add(component.name)
             _wait_for_build(item.config, component)
-    return (yield)
+    result = yield
+    turn, following = (_TURN_OF.get(one.nodeid.partition("::")[0], "") if one else "" for one in (item, nextitem))
+    if turn in PLANES and turn != following and getattr(item.config, "workerinput", {}).get(_BY_TURN):
+        folder = SystemFolder(Path(item.config.option.basetemp).parent / PLANES[turn])
+        if state := folder.state():
+            os.kill(state.supervisor, signal.SIGTERM)
+    return result
+
+
+def pytest_sessionstart(session: pytest.Session) -> None:
+    """Workers keep the cores busy: the threads of a Go server would only spin for each other.  A build keeps all of them."""
+    if getattr(session.config, "workerinput", {}).get(_WARM):
+        os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
 
 
 @pytest.hookimpl(trylast=True)

@@ -48,7 +48,8 @@ def test_nobody_writes_this_word(word):
     found = [
         f"{path.relative_to(ROOT)}:{number}: write {OTHER_WORDS[word]!r}"
         for path in texts()
-        for number, line in enumerate(path.read_text().splitlines(), start=1)
+        if word.lower() in (text := path.read_text()).lower()
+        for number, line in enumerate(text.splitlines(), start=1)
         if pattern.search(line)
     ]
     assert found == []

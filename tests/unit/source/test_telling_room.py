@@ -31,7 +31,7 @@ from tests.doubles.apiserver import ApiServer, FakeApiServer
 from tests.support.forge_run import run_with
 from tests.support.git_bare import BareRemote
 from tests.support.proposals import LocalGit
-from tests.support.sync_cluster import install_crds, until
+from tests.support.sync_cluster import DOMAINS, install_crds, until
 from tests.support.telling_forge import DirectCheck, TellForge
 from tests.support.telling_gitea import SYNC, TIMING
 from tests.support.trust import POLICY_PATH, Team, config_map
@@ -78,7 +78,7 @@ async def running(folder: Path, forge: TellForge, stack: AsyncExitStack) -> Runn
         for name in ("tests", "manager")
     ]
     await admin.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
-    await install_crds(admin)
+    await install_crds(admin, but=DOMAINS)
     team, remote = Team(folder), BareRemote(folder)
     policy = team.policy()
     root = remote.commit({POLICY_PATH: policy, "clusters/a.yaml": config_map("a")}, signer=team["adm"])

@@ -37,7 +37,9 @@ class Held:
         """The same as YAML; a watch that only compares messages does not write it."""
         if isinstance(self.shown, str):
             return self.shown
-        return yaml.safe_dump(json_format.MessageToDict(self.spec) if self.shown is None else self.shown)
+        return yaml.dump(
+            json_format.MessageToDict(self.spec) if self.shown is None else self.shown, Dumper=yaml.CSafeDumper
+        )
 
 
 def resources(machine: Machine) -> dict[tuple[str, str], dict[str, Held]]:

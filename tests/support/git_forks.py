@@ -1,0 +1,73 @@
+"""Fetches and pushes in copies of a process that has imported their code: to start Python takes longer than a small fetch.
+
+For tests of what stands above the transport.  The code, its limits and its process of its own are the product's; how the product starts that
+process is shown by tests/peers/test_git_*.py, and by every test whose manager is a process.
+"""
+
+import asyncio
+import importlib
+import io
+import multiprocessing
+import os
+import shutil
+import sys
+import tempfile
+from contextlib import AbstractContextManager
+from multiprocessing.connection import Connection
+from pathlib import Path
+from types import SimpleNamespace
+from unittest import mock
+
+from gitops_ctl.git import transport
+
+FORKS = multiprocessing.get_context("forkserver")
+FORKS.set_forkserver_preload([__name__, "tests.support.git_children", "gitops_ctl.git.push_child", "pkgutil"])
+
+
+class ForkedChild:
+    """What the transport needs of `gitops_ctl.git.child.Child`."""
+
+    def __init__(self, module: str, home: Path) -> None:
+        self.home = home
+        self.process = SimpleNamespace(returncode=None)
+        self._module = module
+
+    async def ask(self, document: bytes) -> tuple[bytes, bytes]:
+        ours, theirs = FORKS.Pipe()
+        process = FORKS.Process(target=_serve, args=(self._module, self.home, document, theirs), daemon=True)
+        with theirs:
+            process.start()
+        loop, ended = asyncio.get_running_loop(), asyncio.Event()
+        loop.add_reader(process.sentinel, ended.set)
+        with ours, open(ours.fileno(), "rb", closefd=False) as answer:
+            try:
+                await ended.wait()
+            finally:
+                loop.remove_reader(process.sentinel)
+                if process.is_alive():
+                    process.kill()
+                process.join()
+                self.process.returncode = process.exitcode
+                process.close()
+            return answer.read(), b""
+
+    async def end(self) -> None:
+        shutil.rmtree(self.home, ignore_errors=True)
+
+
+def _serve(module: str, home: Path, document: bytes, answer: Connection) -> None:
+    os.environ.clear()
+    os.environ["HOME"] = str(home)
+    os.chdir(home)
+    os.dup2(answer.fileno(), sys.stdout.fileno())
+    sys.stdin = io.TextIOWrapper(io.BytesIO(document))
+    importlib.import_module(module).main()
+
+
+def forked_children() -> AbstractContextManager[object]:
+    """Within it every transport of this process has such children."""
+
+    async def start(module: str, *, scratch: Path | None) -> ForkedChild:
+        return ForkedChild(module, Path(tempfile.mkdtemp(prefix="gitops-ctl-fetch-", dir=scratch)))
+
+    return mock.patch.object(transport, "start", start)
