@@ -129,15 +129,19 @@ def test_an_address_that_is_none_is_refused(tmp_path: Path):
         TalosClient.connect("127.0.0.1:99999", talosconfig=config, clock=SystemClock())
 
 
-async def test_neither_key_nor_configuration_is_ever_in_a_file(control_plane_machine: MachineBench):
+@pytest.fixture
+def temporary(monkeypatch: pytest.MonkeyPatch):
+    """A folder for temporary files that no other process uses; short enough for the path of a socket."""
+    with tempfile.TemporaryDirectory() as folder:
+        monkeypatch.setattr(tempfile, "tempdir", folder)
+        yield Path(folder)
+
+
+async def test_neither_key_nor_configuration_is_ever_in_a_file(control_plane_machine: MachineBench, temporary: Path):
     """What is written below the folder for temporary files while a machine is read: a socket and nothing else."""
     async with control_plane_machine.client() as client:
         await client.machine_config("v1alpha1")
-        folders = [
-            path
-            for path in Path(tempfile.gettempdir()).glob("gitops-ctl-talos-*")
-            if path.owner() == Path.home().owner()
-        ]
+        folders = list(temporary.iterdir())
         found = [path for folder in folders for path in folder.iterdir()]
         assert found
         assert all(path.is_socket() for path in found)
