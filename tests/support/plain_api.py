@@ -104,7 +104,9 @@ _have_our_kinds: set[str] = set()
 def install_crds(api: PlainApi, *, deadline_s: float = 30.0) -> None:
     """Our kinds on the server, strictly, and served when this returns.  Several callers at once do no harm."""
     server = api.get("/api/v1/namespaces/kube-system").body["metadata"]["uid"]
-    for model in () if server in _have_our_kinds else ALL_KINDS:
+    if server in _have_our_kinds:
+        return
+    for model in ALL_KINDS:
         crd: Any = crd_of(model)
         name, plural = crd["metadata"]["name"], crd["spec"]["names"]["plural"]
         reply = api.apply(f"{CRDS_PATH}/{name}?fieldValidation=Strict", crd)

@@ -205,12 +205,16 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
             awaited.add(component.name)
             _wait_for_build(item.config, component)
     result = yield
+    _end_plane_after_its_turn(item, nextitem)
+    return result
+
+
+def _end_plane_after_its_turn(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     turn, following = (_TURN_OF.get(one.nodeid.partition("::")[0], "") if one else "" for one in (item, nextitem))
     if turn in PLANES and turn != following and getattr(item.config, "workerinput", {}).get(_BY_TURN):
         folder = SystemFolder(Path(item.config.option.basetemp).parent / PLANES[turn])
         if state := folder.state():
             os.kill(state.supervisor, signal.SIGTERM)
-    return result
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
