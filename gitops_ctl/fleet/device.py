@@ -1,13 +1,15 @@
 """A CiscoDevice as the fleet sees it, read from the object's tree (rollouts.md, section 5).
 
 Reading accepts every tree: what has another shape is absent, and what is absent proves nothing.  It is done for every device of the fleet,
-so network samples stay trees until somebody judges them (`evidence.sample_of`).
+so network samples stay trees until somebody judges them (`evidence.sample_of`), and the records are frozen structs: a frozen dataclass
+takes a call for each field, and a device with its Node has over a hundred.
 """
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
+
+from msgspec import Struct
 
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, bool_at, object_at, objects_at
 from gitops_ctl.fleet.trees import int_of, moment_at, part_at, strings_at, text_of, texts_at
@@ -19,8 +21,7 @@ LOCK_RELEASING: Final = "Releasing"
 JOURNAL_READY: Final = "Ready"
 
 
-@dataclass(frozen=True, slots=True)
-class DeviceCondition:
+class DeviceCondition(Struct, frozen=True):
     """One condition as it is stored; `last_transition` is its text, because it is hashed."""
 
     type: str
@@ -31,8 +32,7 @@ class DeviceCondition:
     message: str
 
 
-@dataclass(frozen=True, slots=True)
-class NodeIdentity:
+class NodeIdentity(Struct, frozen=True):
     """Which Node and which chassis this device is bound to; written once."""
 
     node_name: str
@@ -41,8 +41,7 @@ class NodeIdentity:
     physical_identity: str
 
 
-@dataclass(frozen=True, slots=True)
-class Projected:
+class Projected(Struct, frozen=True):
     """The projection that was carried out last."""
 
     label_hash: str
@@ -50,8 +49,7 @@ class Projected:
     last_successful: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class ConditionSeen:
+class ConditionSeen(Struct, frozen=True):
     """When the producer of a condition last checked it."""
 
     type: str
@@ -60,8 +58,7 @@ class ConditionSeen:
     observed_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class HealthObservation:
+class HealthObservation(Struct, frozen=True):
     """Evidence of health (15.1).  `network` is the latest sample, `accepted` the one that the manager took up."""
 
     observed_at: datetime | None
@@ -72,8 +69,7 @@ class HealthObservation:
     accepted: JsonObject | None
 
 
-@dataclass(frozen=True, slots=True)
-class TopologyLock:
+class TopologyLock(Struct, frozen=True):
     """What freezes the device for one acquisition of one campaign (8.6)."""
 
     state: str
@@ -91,8 +87,7 @@ class TopologyLock:
     acquired_at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class LeaseRef:
+class LeaseRef(Struct, frozen=True):
     """The Lease of a session, and who held it."""
 
     namespace: str
@@ -101,8 +96,7 @@ class LeaseRef:
     holder: str
 
 
-@dataclass(frozen=True, slots=True)
-class OperationRef:
+class OperationRef(Struct, frozen=True):
     """The leaf that a session is for."""
 
     namespace: str
@@ -110,8 +104,7 @@ class OperationRef:
     uid: str
 
 
-@dataclass(frozen=True, slots=True)
-class MaintenanceSession:
+class MaintenanceSession(Struct, frozen=True):
     """The manager's answer to a request for maintenance (13.6)."""
 
     phase: str
@@ -134,8 +127,7 @@ class MaintenanceSession:
         return self.phase in SESSION_IS_MAINTENANCE
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerRevision:
+class WorkerRevision(Struct, frozen=True):
     """Which worker is proven to have loaded which inputs (17.2); `ready_at` is a heartbeat, of the network plane its Pod's readiness."""
 
     desired: str
@@ -155,8 +147,7 @@ class WorkerRevision:
         return self.pod_started is not None and self.ready_at is not None and self.ready_at >= self.pod_started
 
 
-@dataclass(frozen=True, slots=True)
-class Journal:
+class Journal(Struct, frozen=True):
     """Of the network worker's claims (13.9)."""
 
     id: str
@@ -164,8 +155,7 @@ class Journal:
     state: str
 
 
-@dataclass(frozen=True, slots=True)
-class WorkerReport:
+class WorkerReport(Struct, frozen=True):
     """What the running network worker loaded for the device."""
 
     pod_uid: str
@@ -177,8 +167,7 @@ class WorkerReport:
     journal: Journal | None
 
 
-@dataclass(frozen=True, slots=True)
-class Check:
+class Check(Struct, frozen=True):
     """One check of a preflight: Pass, Warn, Fail or Unknown."""
 
     name: str
@@ -186,8 +175,7 @@ class Check:
     message: str
 
 
-@dataclass(frozen=True, slots=True)
-class Preflight:
+class Preflight(Struct, frozen=True):
     """The read-only checks of one campaign (9.4): Passed, Warned or Failed."""
 
     rollout_uid: str
@@ -201,8 +189,7 @@ class Preflight:
     checks: tuple[Check, ...]
 
 
-@dataclass(frozen=True, slots=True)
-class Retired:
+class Retired(Struct, frozen=True):
     """Two persons declared the chassis gone (11.6)."""
 
     rollout_name: str
@@ -213,8 +200,7 @@ class Retired:
     at: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class Device:
+class Device(Struct, frozen=True):
     """One CiscoDevice.  `physical_identity` is the declared text, `node_name` the resolved one; `spec` and `status` are the trees."""
 
     namespace: str

@@ -38,8 +38,7 @@ def encoded(value: JsonValue) -> bytes:
     """As `compact_json`, for a value that is known to hold only dicts, lists, texts and integers: no look at each of its members."""
     text = _encode(value)
     for character, written in _ESCAPES.items():
-        if character in text:
-            text = text.replace(character, written)
+        text = text.replace(character, written)
     return text
 
 

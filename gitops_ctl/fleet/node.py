@@ -1,16 +1,16 @@
 """The Node of a device as the fleet sees it (rollouts.md, sections 6, 15 and 16).  Reading accepts every tree, as for devices."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from datetime import datetime
+
+from msgspec import Struct
 
 from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, objects_at
 from gitops_ctl.fleet.names import APP_INVENTORY, MANAGED_WRITER, NO_SCHEDULE, UNINITIALIZED
 from gitops_ctl.fleet.trees import moment_at, text_of, texts_at
 
 
-@dataclass(frozen=True, slots=True)
-class NodeCondition:
+class NodeCondition(Struct, frozen=True):
     """One condition; a zero time of the server counts as none."""
 
     status: str
@@ -20,8 +20,7 @@ class NodeCondition:
     transition: datetime | None
 
 
-@dataclass(frozen=True, slots=True)
-class Taint:
+class Taint(Struct, frozen=True):
     """One taint."""
 
     key: str
@@ -29,8 +28,7 @@ class Taint:
     effect: str
 
 
-@dataclass(frozen=True, slots=True)
-class NodeSeen:
+class NodeSeen(Struct, frozen=True):
     """One Node.  `kernel_version` is the version that the device runs, as the node plane reports it."""
 
     name: str

@@ -1,13 +1,13 @@
 """Devices, Nodes and leaves read from their trees: everything there is, and nothing from what has another shape."""
 
 import copy
-import dataclasses
 from datetime import UTC, datetime
 from typing import get_args
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from gitops_ctl.api.softwareupgrade import UpgradePhase
 from gitops_ctl.fleet import names
@@ -179,7 +179,7 @@ PROVEN = WorkerRevision(REVISION, REVISION, "d", 1, POD_UID, NOW, NOW, NOW)
     ],
 )
 def test_a_worker_revision_is_proven_by_one_pod_that_answered_after_its_start(changes, is_proven):
-    assert dataclasses.replace(PROVEN, **changes).is_proven is is_proven
+    assert replace(PROVEN, **changes).is_proven is is_proven
 
 
 def test_a_node_is_read_whole():

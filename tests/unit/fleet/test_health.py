@@ -1,12 +1,12 @@
 """Whether a device is healthy, since when that is known, and what that makes of it in the fleet (rollouts.md, 15.2 to 15.4, 8.3)."""
 
-from dataclasses import replace
 from datetime import datetime, timedelta
 from random import Random
 
 import pytest
 from hypothesis import assume, given, settings
 from hypothesis import strategies as st
+from msgspec.structs import replace
 
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import device_of

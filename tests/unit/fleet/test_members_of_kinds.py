@@ -2,6 +2,8 @@
 
 from dataclasses import fields, is_dataclass
 
+from msgspec import Struct
+
 from gitops_ctl.api.manifests import manifest
 from gitops_ctl.documents.loader import load
 from gitops_ctl.fleet import names
@@ -16,9 +18,9 @@ OF_THE_SERVER = {".uid", ".generation", ".resource_version", ".annotations", ".l
 
 def missing(value, path=""):
     """Paths of members that are empty; a list is judged by its entries."""
-    if is_dataclass(value):
-        for field in fields(value):
-            yield from missing(getattr(value, field.name), f"{path}.{field.name}")
+    if is_dataclass(value) or isinstance(value, Struct):
+        for name in [field.name for field in fields(value)] if is_dataclass(value) else value.__struct_fields__:
+            yield from missing(getattr(value, name), f"{path}.{name}")
     elif isinstance(value, tuple) and value:
         for entry in value:
             yield from missing(entry, path)
