@@ -6,8 +6,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from gitops_ctl.api.names import API_VERSION, POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
 from tests.doubles.apiserver.api import ApiServer, Snapshot
@@ -17,7 +15,7 @@ from tests.support.product import ADMIN, AUTHOR, PLATFORM, make_keys, policy_tex
 from tests.support.simulation import NAMESPACE, SOURCE, World
 from tests.support.simulation_git import Book
 from tests.support.simulation_loop import BEGIN
-from tests.support.sync_cluster import CRDS, RIGHTS
+from tests.support.sync_cluster import RIGHTS, definitions
 
 CORE = f"/api/v1/namespaces/{NAMESPACE}"
 SYNC_PATH = f"/apis/{API_VERSION}/namespaces/{NAMESPACE}/syncs"
@@ -111,11 +109,8 @@ def empty_cluster(book: Book, syncs: Mapping[str, Mapping[str, Any]]) -> Snapsho
         answer = api.handle(Request("POST", path, {}, {"content-type": "application/json"}, json.dumps(body).encode()))
         assert answer.code < 300, answer.body
 
-    for path in sorted(CRDS.glob("*.yaml")):
-        create(
-            "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-            yaml.load(path.read_bytes(), Loader=yaml.CSafeLoader),
-        )
+    for definition in definitions():
+        create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
     api.restore(api.snapshot())  # the paths of the definitions are served from the start
     create("/api/v1/namespaces", _object("v1", "Namespace", NAMESPACE, namespace=""))
     create(f"{CORE}/serviceaccounts", _object("v1", "ServiceAccount", "applier"))

@@ -12,8 +12,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import yaml
-
 from gitops_ctl.api.names import (
     ANNOTATION_CONFIRM_SWITCH,
     ANNOTATION_OWNER_ID,
@@ -44,10 +42,10 @@ from tests.support.simulation_process import Process
 from tests.support.switch_live import Live, LiveMachine, Tree
 from tests.support.switch_rules import Rules
 from tests.support.switch_worker import ModelWorker
+from tests.support.sync_cluster import definitions
 
 NAMESPACE, CLUSTER, SOURCE, SYNC = "lab", "north", "network", "clusters"
 PLANES, WORKERS = ("cp-1", "cp-2"), ("node-1",)
-CRDS = Path(__file__).resolve().parents[2] / "schemas" / "crds"
 API = f"/apis/{ICHOR_GROUP}/v1alpha1/namespaces/{NAMESPACE}"
 LOOK_S = 8.0
 """Between two looks of the worker."""
@@ -321,12 +319,8 @@ def first_store(target: str) -> Snapshot:
         assert answer.code < 300, answer.body
         return answer.body
 
-    for path in sorted(CRDS.glob("*.yaml")):
-        send(
-            "POST",
-            "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
-            yaml.load(path.read_bytes(), Loader=yaml.CSafeLoader),
-        )
+    for definition in definitions():
+        send("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
     api.restore(api.snapshot())
     send("POST", "/api/v1/namespaces", {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}})
     before = "replaced" if target == "enabled" else "enabled"
