@@ -7,6 +7,7 @@ from tests.support.examples import RANDOM
 from tests.support.gitea import gitea, gitea_unsigned
 from tests.support.kueue import kueue, kueue_manager
 from tests.support.nfd import nfd
+from tests.support.simulation_counts import pytest_terminal_summary
 from tests.support.topology_plane import peer_plane
 from tests.support.whole_run import (
     pytest_collection,
@@ -37,6 +38,7 @@ __all__ = [
     "pytest_runtest_protocol",
     "pytest_sessionfinish",
     "pytest_sessionstart",
+    "pytest_terminal_summary",
     "pytest_xdist_make_scheduler",
 ]
 

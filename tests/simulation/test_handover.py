@@ -4,6 +4,7 @@ from collections.abc import Callable
 
 import pytest
 
+from tests.support.simulation_counts import RUNS
 from tests.support.simulation_explorer import Explorer
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_stories import Story, handover
@@ -18,6 +19,6 @@ def test_H13_a_write_of_a_leader_that_was_replaced_meanwhile_changes_nothing_in_
     wanted = explorer.singles((Kind.STOPPED,))
     explorer.runs.clear()
     wrong = explorer.explore((Kind.STOPPED,), stride=1)
-    record_property("simulated runs", dict(explorer.runs))
+    record_property(RUNS, dict(explorer.runs))
     assert not wrong, f"{len(wrong)} of {len(wanted)}:\n" + "\n\n".join(wrong[:3])
     assert len(wanted) > 10

@@ -8,6 +8,7 @@ from collections.abc import Callable
 
 import pytest
 
+from tests.support.simulation_counts import RUNS
 from tests.support.simulation_explorer import Explorer
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_stories import STORIES, Story
@@ -51,6 +52,6 @@ def explored(
     wanted = explorer.singles(kinds)[::stride]
     explorer.runs.clear()
     wrong = explorer.explore(kinds, stride=stride)
-    record_property("simulated runs", dict(explorer.runs))
+    record_property(RUNS, dict(explorer.runs))
     assert not wrong, f"{len(wrong)} of {len(wanted)}:\n" + "\n\n".join(wrong[:3])
     assert explorer.runs.total() == len(wanted) > 0

@@ -15,12 +15,12 @@ import pytest
 from gitops_ctl.device.journal import Journal
 from gitops_ctl.device.worker import lifecycle
 from gitops_ctl.fleet import gate
-from tests.simulation.conftest import JOINED, RUNS
 from tests.support.rollout_faults import AT_ONCE, FAULTS, At, Event
 from tests.support.rollout_laws import LawBroken
 from tests.support.rollout_persons import ACTIONS
 from tests.support.rollout_search import Restore, Search
 from tests.support.rollout_stories import STORIES, Story
+from tests.support.simulation_counts import JOINED, RUNS
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
 

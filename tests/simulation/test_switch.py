@@ -12,6 +12,7 @@ import pytest
 
 from gitops_ctl.talos import machineconfig, pending
 from gitops_ctl.talos.configdocuments import split_documents
+from tests.support.simulation_counts import RUNS
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_search import Search
 from tests.support.switch_stories import STORIES, Story, doubled, end_of, explorer_of, to_enabled, to_replaced
@@ -63,7 +64,7 @@ def test_promise_07_a_fault_at_every_point_of_a_switch_changes_nothing_in_the_en
     found = explorer(story)
     before = found.runs
     wrong = found.explore(GROUPS[group], count=EVERYTHING, seed=SEED)
-    record_property("simulated runs", {group: found.runs - before})
+    record_property(RUNS, {group: found.runs - before})
     assert not wrong, f"{len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
     assert found.runs > 10
 
@@ -77,7 +78,7 @@ def test_a_second_fault_during_the_recovery_changes_nothing_in_the_end(
     found = explorer(story)
     before = found.runs
     wrong = found.explore_pairs(GROUPS["crash"] + GROUPS["lost reply, conflict, outage"], count=60, seed=SEED)
-    record_property("simulated runs", {"one or two faults": found.runs - before})
+    record_property(RUNS, {"one or two faults": found.runs - before})
     assert not wrong, f"seed {SEED}, {len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
 
 

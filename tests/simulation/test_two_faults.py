@@ -5,6 +5,7 @@ from collections.abc import Callable
 
 import pytest
 
+from tests.support.simulation_counts import RUNS
 from tests.support.simulation_explorer import Explorer
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_stories import STORIES, Story
@@ -36,5 +37,5 @@ def explored(explorer: Explorer, record_property: Callable[[str, object], None],
     assert explorer.singles(FIRST)
     explorer.runs.clear()
     wrong = explorer.explore_pairs(FIRST, count=count, seed=SEED)
-    record_property("simulated runs", dict(explorer.runs))
+    record_property(RUNS, dict(explorer.runs))
     assert not wrong, f"seed {SEED}, {len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])

@@ -1,0 +1,27 @@
+"""The number of simulated runs, told at the end.
+
+A hook of the top conftest: the process that reports for several workers collects nothing, so it reads no conftest of a folder.
+"""
+
+from collections import Counter, defaultdict
+
+import pytest
+
+RUNS, JOINED = "simulated runs", "joined runs"
+
+
+@pytest.hookimpl(trylast=True)
+def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
+    """How many runs there were in each file, over all workers."""
+    runs: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    joined: Counter[str] = Counter()
+    reports = [item for found in terminalreporter.stats.values() for item in found]
+    for report in (one for one in reports if getattr(one, "when", "") == "teardown"):
+        file, told = report.nodeid.partition("::")[0], dict(report.user_properties)
+        joined[file] += told.get(JOINED, 0)
+        for kind, count in told.get(RUNS, {}).items():
+            runs[file]["two faults" if " and " in kind else kind] += count
+    for file, found in sorted(runs.items()):
+        parts = ", ".join(f"{count} with {kind}" for kind, count in sorted(found.items()))
+        shared = f"; {joined[file]} came into a state of an earlier run and share its end" if joined[file] else ""
+        terminalreporter.write_line(f"{RUNS} of {file}: {found.total()} ({parts}){shared}")
