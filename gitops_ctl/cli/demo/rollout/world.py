@@ -36,7 +36,7 @@ FAILING: Final = "access-a2"
 _NODE: Final = "host-1"
 _ALLOW: Final = "--image-source-allow=127.0.0.0/8"
 _MANAGER: Final = ("--managed-topology", "--worker-image=gitops-ctl:demo", _ALLOW)
-_WORKERS: Final = {"network": ("--start-spread=1", "--worker-poll=0.25", _ALLOW), "node": ("--start-spread=1",)}
+_WORKERS: Final = {"network": ("--start-spread=1", "--worker-poll=1", _ALLOW), "node": ("--start-spread=1",)}
 """A switch tells nobody that it has booted, so it is asked often; every other wait ends by a watch."""
 _DEVICES: Final = f"/apis/cisco.vk/v1alpha1/namespaces/{NAMESPACE}/ciscodevices"
 _ROLLOUTS: Final = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwarerollouts"
