@@ -72,7 +72,9 @@ async def build_program(
     package = recipe.programs[program]
     environment = {**recipe.environment, "GOTMPDIR": str(temporary)}
     stale = "{{if .Stale}}{{.ImportPath}}{{end}}"
-    wanted = (str(go.program), "list", *recipe.tag_arguments, "-deps", "-f", stale, package)
+    # The linker leaves debugging information out (-w), so the compiler need not write it.
+    compiling = (*recipe.tag_arguments, "-gcflags=all=-dwarf=false")
+    wanted = (str(go.program), "list", *compiling, "-deps", "-f", stale, package)
     total = downloaded = 0
     async for line in _run(wanted, recipe.folder, environment):
         if line.startswith("go: downloading "):
@@ -81,7 +83,7 @@ async def build_program(
         elif line.strip():
             total += 1
     done = 0
-    flags = (*recipe.tag_arguments, "-ldflags", recipe.linker_flags)
+    flags = (*compiling, "-ldflags", recipe.linker_flags)
     command = (str(go.program), "build", "-v", *flags, "-o", str(output), package)
     report(f"{program}: compiling", 0, total)
     async for line in _run(command, recipe.folder, environment):
