@@ -94,6 +94,9 @@ def _wish(options: Mapping[str, object]) -> Wish:
             code=ErrorCode.USAGE,
             hint="run it once without --yes, and compare with `gitops-ctl trust show` in a clone of your own",
         )
+    if (folder := _text(options, "url")).startswith(("/", ".")):
+        hint = f"on one machine, write file://{Path(folder).resolve()} and give --allow-file-url"
+        raise Refused("a folder is no address of a repository", code=ErrorCode.URL_REFUSED, hint=hint)
     if _text(options, "url").startswith("file:") and not options["allow_file_url"]:
         raise Refused(
             "a file:// address is for one machine only", code=ErrorCode.URL_REFUSED, hint="give --allow-file-url"

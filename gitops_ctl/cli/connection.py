@@ -1,8 +1,8 @@
 """How a command reaches the cluster: the options, and a client for the time of one command."""
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
@@ -81,6 +81,17 @@ async def connected(target: Target) -> AsyncIterator["KubeClient"]:
                 subject=error.subject,
                 hint="see whether it runs (`gitops-ctl up` starts a local one), or name another kubeconfig",
             ) from error
+
+
+@contextmanager
+def or_offline(option: str) -> Iterator[None]:
+    """For a command that can do without a cluster: the hint of CLUSTER_UNREACHABLE names the option for that, too."""
+    try:
+        yield
+    except BlockedError as error:
+        if error.code is ErrorCode.CLUSTER_UNREACHABLE:
+            error.hint = f"{error.hint}; without a cluster, give {option}"
+        raise
 
 
 def run_async(work: Awaitable[T]) -> T:

@@ -11,7 +11,7 @@ from typing import Final
 import click
 
 from gitops_ctl.api.rollout import parse_rollout
-from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, require_namespace, run_async
+from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, or_offline, require_namespace, run_async
 from gitops_ctl.cli.output import Format, output_option, write_result
 from gitops_ctl.cli.rollout.forecast import forecast_result, forecast_text
 from gitops_ctl.cli.rollout.world import Looking, RolloutWorld, WorldFiles, world_in_files
@@ -92,7 +92,8 @@ def rollout(  # noqa: PLR0913  each is an option
     if offline or files.given:
         world = world_in_files(files, beside=file.resolve(), namespace=place)
     else:
-        world = run_async(_asked(Target(kubeconfig, context, place), document, policy_name))
+        with or_offline("--offline"):
+            world = run_async(_asked(Target(kubeconfig, context, place), document, policy_name))
     found = foreseen(document, world, now=now)
     write_result(forecast_result(found.rollout, found.forecast), form=output)
     if output in (Format.TABLE, Format.WIDE):

@@ -10,7 +10,7 @@ from typing import TypeVar
 
 import click
 
-from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, run_async
+from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, or_offline, run_async
 from gitops_ctl.cli.output import Format, output_option, write_result
 from gitops_ctl.cli.rollout.plan_command import rollout
 from gitops_ctl.cli.topology.checkout import checkout_documents
@@ -104,7 +104,8 @@ def topology(  # noqa: PLR0913  each is an option
     if files.is_offline:
         live, options = _from_files(files), asked.over()
     else:
-        live, options = run_async(_beside(Target(kubeconfig, context, ""), asked))
+        with or_offline("--nodes FILE"):
+            live, options = run_async(_beside(Target(kubeconfig, context, ""), asked))
     documents = checkout_documents(path, options=options, default_namespace=namespace)
     live = replace(live, local_queues=(*live.local_queues, *documents.local_queues))
     found = forecast(live, documents.proposed, now=SystemClock().wall(), options=options)
