@@ -16,9 +16,10 @@ from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import ChildTransport, FetchLimits, FetchRequest, Ref
 from gitops_ctl.git.tree import walk_tree
 from gitops_ctl.git.url import parse_url
-from tests.support.git_children import error_of, fetch_processes, is_running, start_fetch, wait_for
+from tests.support.git_children import error_of, fetch_processes, start_fetch, wait_for
 from tests.support.git_repos import RepoBuilder
 from tests.support.git_servers import Authority, Fault, HttpsGitServer
+from tests.support.processes import is_running
 
 pytestmark = pytest.mark.peers
 WAITS = """

@@ -18,9 +18,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, RateLimited, Refused, TransientError, Unavailable
 from gitops_ctl.git.transport import ChildTransport, Credentials, FetchLimits, FetchRequest, Ref
 from gitops_ctl.git.url import parse_url
-from tests.support.git_children import error_of, fetch_processes, is_running, wait_for
+from tests.support.git_children import error_of, fetch_processes, wait_for
 from tests.support.git_repos import RepoBuilder
 from tests.support.git_servers import Authority, Fault, HttpsGitServer, silent_port
+from tests.support.processes import is_running
 
 pytestmark = pytest.mark.peers
 QUICK = FetchLimits(timeout_s=30.0)

@@ -34,14 +34,6 @@ def fetch_processes(parent: int | None = None) -> list[int]:
     return found
 
 
-def is_running(process_id: int) -> bool:
-    try:
-        status = Path(f"/proc/{process_id}/stat").read_text()
-    except OSError:
-        return False
-    return status.rpartition(") ")[2].split()[0] != "Z"
-
-
 async def wait_for(condition: Callable[[], Value], *, what: str) -> Value:
     """The first true value of `condition`, or a failure after a deadline."""
     async with asyncio.timeout(WAIT_S):

@@ -31,6 +31,7 @@ from tests.support.git_keys import SshKey
 from tests.support.git_servers import Authority, HttpsGitServer
 from tests.support.product import SOURCE, Product, product
 from tests.support.sync_cluster import install_crds, until
+from tests.support.whole_run import PLANE_FOLDERS
 from tools.render_install import install_objects
 
 USER = f"system:serviceaccount:{SYSTEM_NAMESPACE}:gitops-ctl-manager"
@@ -228,7 +229,7 @@ def manager_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> C
     """A second control plane of this run, for managers that run as processes."""
     base = tmp_path_factory.getbasetemp()
     shared = base if worker_id == "master" else base.parent
-    return asyncio.run(_shared_control_plane(shared / "manager-plane"))
+    return asyncio.run(_shared_control_plane(shared / PLANE_FOLDERS["managed"]))
 
 
 @pytest.fixture(name="managed")

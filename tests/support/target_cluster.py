@@ -48,6 +48,7 @@ from tests.support.sync_cluster import install_crds, until
 from tests.support.talos_configs import machine_config
 from tests.support.talos_peer import TalosPeer, start_machine
 from tests.support.talos_pki import TalosPki
+from tests.support.whole_run import PLANE_FOLDERS
 from tools.render_install import chart_objects
 
 CLUSTER, OPERATION = "north", "north-replaced"
@@ -294,7 +295,7 @@ def kwok() -> Kwok:
 def target_plane(kwok: Kwok, tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> ControlPlaneHandle:
     """The control plane of the target cluster, once per run."""
     base = tmp_path_factory.getbasetemp()
-    directory = (base if worker_id == "master" else base.parent) / "target-plane"
+    directory = (base if worker_id == "master" else base.parent) / PLANE_FOLDERS["target_world"]
 
     async def start() -> ControlPlaneHandle:
         folder, binaries = SystemFolder(directory), await find_binaries(progress=stderr_progress())

@@ -43,7 +43,7 @@ TURNS = {
     "tests/cluster/test_rbac_manager.py tests/cluster/test_rbac_process.py",
 }
 """Fixtures that one test at a time may have, whichever worker it runs on, and the files that ask for them."""
-PLANES = {"target_world": "target-plane", "managed": "manager-plane"}
+PLANE_FOLDERS = {"target_world": "target-plane", "managed": "manager-plane"}
 """The folders of their control planes."""
 NOT_BESIDE_EACH_OTHER = {
     "nodes of devices": "tests/cluster/test_device_topology.py tests/cluster/test_device_workers.py "
@@ -211,8 +211,8 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
 
 def _end_plane_after_its_turn(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     turn, following = (_TURN_OF.get(one.nodeid.partition("::")[0], "") if one else "" for one in (item, nextitem))
-    if turn in PLANES and turn != following and getattr(item.config, "workerinput", {}).get(_BY_TURN):
-        folder = SystemFolder(Path(item.config.option.basetemp).parent / PLANES[turn])
+    if turn in PLANE_FOLDERS and turn != following and getattr(item.config, "workerinput", {}).get(_BY_TURN):
+        folder = SystemFolder(Path(item.config.option.basetemp).parent / PLANE_FOLDERS[turn])
         if state := folder.state():
             os.kill(state.supervisor, signal.SIGTERM)
 
