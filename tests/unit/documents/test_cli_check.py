@@ -157,7 +157,7 @@ def test_the_trust_policy_is_checked_for_what_it_means(checkout, capsys):
     assert ".gitops-ctl/trust.yaml" in out
 
 
-@pytest.mark.parametrize("arguments", [["nowhere"], ["/"], ["--against", "no-such-revision"], ["-o", "xml"]])
+@pytest.mark.parametrize("arguments", [["nowhere"], [".", "/"], ["--against", "no-such-revision"], ["-o", "xml"]])
 def test_a_mistake_in_the_arguments_is_one_error_on_stderr(checkout, capsys, arguments):
     assert run(["check", *arguments]) == 1
     captured = capsys.readouterr()
