@@ -1,14 +1,22 @@
-"""Runs commands as a person does: a process of its own, its output and its exit code."""
+"""Runs commands as a person does: a process of its own, its output and its exit code.
+
+The process is one of forks.py; the demos and tests/cluster/test_local_up_down.py start the program from nothing.
+"""
 
 import asyncio
 import json
 import os
 import pty
 import sys
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
+
+from gitops_ctl.cli.main import run
+from tests.support.forks import run_forked
 
 _TIMEOUT_S = 120
 
@@ -34,43 +42,33 @@ async def run_cli(
     environment: Mapping[str, str] | None = None,
 ) -> Done:
     """Run one command line; its input is a terminal where `typed` says what a person types there, else nothing."""
-    keyboard, terminal = (-1, asyncio.subprocess.DEVNULL) if typed is None else pty.openpty()
-    try:
-        if typed is not None:
-            os.write(keyboard, typed.encode())
-        return await _run(arguments, stdin=terminal, kubeconfig=kubeconfig, cwd=cwd, environment=environment or {})
-    finally:
-        if typed is not None:
-            os.close(keyboard)
-            os.close(terminal)
-
-
-async def _run(
-    arguments: tuple[str, ...],
-    *,
-    stdin: int,
-    kubeconfig: Path | None,
-    cwd: Path | None,
-    environment: Mapping[str, str],
-) -> Done:
-    more = {"KUBECONFIG": str(kubeconfig)} if kubeconfig is not None else {}
-    process = await asyncio.create_subprocess_exec(
-        sys.executable,
-        "-m",
-        "gitops_ctl",
-        *arguments,
-        stdin=stdin,
-        stdout=asyncio.subprocess.PIPE,
-        stderr=asyncio.subprocess.PIPE,
-        cwd=cwd,
-        env={**os.environ, **more, **environment},
-    )
-    try:
+    named = {"KUBECONFIG": str(kubeconfig)} if kubeconfig is not None else {}
+    with ExitStack() as stack:
+        stdin = os.devnull if typed is None else stack.enter_context(_terminal(typed))
+        folder = Path(stack.enter_context(TemporaryDirectory()))
+        out, err = folder / "out", folder / "err"
+        variables = {**os.environ, **named, **(environment or {})}
         async with asyncio.timeout(_TIMEOUT_S):
-            out, err = await process.communicate()
-    except BaseException:
-        process.kill()
-        await process.wait()
-        raise
-    assert process.returncode is not None
-    return Done(process.returncode, out.decode(), err.decode())
+            code = await run_forked(_command, arguments, cwd or Path.cwd(), variables, (stdin, out, err))
+        return Done(code, out.read_text(), err.read_text())
+
+
+@contextmanager
+def _terminal(typed: str) -> Iterator[str]:
+    keyboard, terminal = pty.openpty()
+    try:
+        os.write(keyboard, typed.encode())
+        yield os.ttyname(terminal)
+    finally:
+        os.close(keyboard)
+        os.close(terminal)
+
+
+def _command(arguments: Sequence[str], cwd: Path, variables: Mapping[str, str], streams: Sequence[Path | str]) -> None:
+    os.environ.clear()
+    os.environ.update(variables)
+    os.chdir(cwd)
+    for number, path in enumerate(streams):
+        os.dup2(os.open(path, os.O_RDWR | os.O_CREAT | os.O_NOCTTY), number)
+    with open(0, closefd=False) as sys.stdin:
+        sys.exit(run(arguments))

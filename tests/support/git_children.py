@@ -11,7 +11,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.git import fetch_child
 from gitops_ctl.git.fetching import FetchRequest
 from gitops_ctl.git.transport import CHILD_MODULE
-from tests.support.git_forks import FORKS
+from tests.support.forks import FORKS
 
 WAIT_S = 20.0
 Value = TypeVar("Value")

@@ -4,10 +4,8 @@ For tests of what stands above the transport.  The code, its limits and its proc
 process is shown by tests/peers/test_git_*.py, and by every test whose manager is a process.
 """
 
-import asyncio
 import importlib
 import io
-import multiprocessing
 import os
 import shutil
 import sys
@@ -19,9 +17,7 @@ from types import SimpleNamespace
 from unittest import mock
 
 from gitops_ctl.git import transport
-
-FORKS = multiprocessing.get_context("forkserver")
-FORKS.set_forkserver_preload([__name__, "tests.support.git_children", "gitops_ctl.git.push_child", "pkgutil"])
+from tests.support.forks import FORKS, run_forked
 
 
 class ForkedChild:
@@ -34,21 +30,9 @@ class ForkedChild:
 
     async def ask(self, document: bytes) -> tuple[bytes, bytes]:
         ours, theirs = FORKS.Pipe()
-        process = FORKS.Process(target=_serve, args=(self._module, self.home, document, theirs), daemon=True)
-        with theirs:
-            process.start()
-        loop, ended = asyncio.get_running_loop(), asyncio.Event()
-        loop.add_reader(process.sentinel, ended.set)
         with ours, open(ours.fileno(), "rb", closefd=False) as answer:
-            try:
-                await ended.wait()
-            finally:
-                loop.remove_reader(process.sentinel)
-                if process.is_alive():
-                    process.kill()
-                process.join()
-                self.process.returncode = process.exitcode
-                process.close()
+            with theirs:
+                self.process.returncode = await run_forked(_serve, self._module, self.home, document, theirs)
             return answer.read(), b""
 
     async def end(self) -> None:

@@ -115,6 +115,10 @@ class GiteaHandle:
         made = self.call("POST", "/user/repos", {"name": name, "default_branch": "main"}, user=owner)
         assert made.status == 201, made
         repo = GiteaRepo(self, owner, name)
+        # This hook starts the whole program at each push, and looks at nothing but refs/pull/ (Gitea's cmd/hook.go).
+        hook = self.folder / "data" / "gitea-repositories" / f"{repo.project}.git" / "hooks" / "update"
+        first, rest = hook.read_text().split("\n", 1)
+        hook.write_text(f'{first}\ncase "$1" in refs/heads/*) exit 0 ;; esac\n{rest}')
         for user in (BOT, *REVIEWERS[:3]):
             self.token_of(user)
             repo.api("PUT", f"/collaborators/{user}", {"permission": "write"})

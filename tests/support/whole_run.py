@@ -14,6 +14,7 @@ import io
 import os
 import signal
 import sys
+import tempfile
 from collections.abc import Callable, Coroutine, Generator
 from dataclasses import dataclass
 from functools import cache
@@ -31,7 +32,7 @@ from gitops_ctl.local.kueue import find_kueue
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.nfd import find_nfd
 from gitops_ctl.local.progress import LineProgress
-from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
+from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUBERNETES, KUEUE, KWOK, NFD
 from gitops_ctl.local.state import SystemFolder
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
@@ -72,6 +73,7 @@ LONGEST = (
 _TURN_OF = {file: name for name, files in (TURNS | NOT_BESIDE_EACH_OTHER).items() for file in files.split()}
 _awaited = pytest.StashKey[set[str]]()
 _WARM = "components_are_built"
+_IN_MEMORY = "/dev/shm"
 _BY_TURN = "turns_stay_together"
 
 
@@ -218,9 +220,21 @@ def _end_plane_after_its_turn(item: pytest.Item, nextitem: pytest.Item | None) -
 
 
 def pytest_sessionstart(session: pytest.Session) -> None:
-    """Workers keep the cores busy: the threads of a Go server would only spin for each other.  A build keeps all of them."""
+    """The environment of all that the tests start."""
+    # Workers keep the cores busy: the threads of a Go server would only spin for each other.  A build keeps all of them.
     if getattr(session.config, "workerinput", {}).get(_WARM):
         os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
+    # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
+    if session.config.getoption("markexpr") == "not soak" and "TMPDIR" not in os.environ and _has_room_in_memory():
+        tempfile.tempdir = os.environ["TMPDIR"] = _IN_MEMORY
+
+
+def _has_room_in_memory() -> bool:
+    """Whether programs may run there, and a build would find the space that it asks for."""
+    if not os.access(_IN_MEMORY, os.W_OK):
+        return False
+    found = os.statvfs(_IN_MEMORY)
+    return not found.f_flag & os.ST_NOEXEC and found.f_bavail * found.f_frsize > 1.5 * KUBERNETES.disk_bytes
 
 
 @pytest.hookimpl(trylast=True)
