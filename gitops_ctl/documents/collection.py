@@ -11,12 +11,11 @@ from pathlib import Path
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.charts import in_charts
-from gitops_ctl.documents.ignore import parse_ignore
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, load
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
-from gitops_ctl.documents.tree import Selection, TreeFile, is_ignore_file, select
-from gitops_ctl.documents.worktree import control_files, scan
+from gitops_ctl.documents.tree import TreeFile, select
+from gitops_ctl.documents.worktree import bytes_of, control_files, scan
 
 _GIT_ONLY_NAMES = frozenset(kind.kind for kind in GIT_ONLY_KINDS)
 
@@ -91,7 +90,7 @@ def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = No
     entries = [TreeFile(entry.path, entry.mode) for entry in scan(root, path=path.strip("/"))]
 
     def read(entry: TreeFile) -> bytes:
-        return (root / entry.path).read_bytes()
+        return bytes_of(entry, root=root)
 
     def load_one(entry: TreeFile) -> Loaded:
         return load(read(entry), file=entry.path, limits=load_limits)
@@ -116,7 +115,7 @@ def assemble(
     reader: FileReader, entries: Iterable[TreeFile], *, path: str, control: Iterable[TreeFile] = (), tree: str = ""
 ) -> DocumentSet:
     """Load the documents among the entries and put them together; `control` are trust policy and consents."""
-    selection = select_documents(entries, path=path, read=reader.read)
+    selection = select(entries, path=path, read=reader.read)
     loaded = [reader.load(entry) for entry in (*selection.files, *control)]
     hidden = {entry.path: reader.load(entry) for entry in selection.hidden}
     found = [document for one in loaded for document in one.documents]
@@ -140,17 +139,6 @@ def assemble(
         ),
         git_only=tuple(git_only),
     )
-
-
-def select_documents(
-    entries: Iterable[TreeFile], *, path: str, read: Callable[[TreeFile], bytes]
-) -> Selection[TreeFile]:
-    """The documents among the entries, by the ignore files among them."""
-    listed = list(entries)
-    ignores = [
-        parse_ignore(read(entry), folder=entry.path.rpartition("/")[0]) for entry in listed if is_ignore_file(entry)
-    ]
-    return select(listed, path=path, ignores=ignores)
 
 
 def split_repeated(documents: Iterable[Document]) -> tuple[tuple[Document, ...], tuple[Problem, ...]]:

@@ -17,12 +17,11 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.checkcache import CheckCache, StoredRun, digest_of, program_key
 from gitops_ctl.documents.filereport import FileReport
-from gitops_ctl.documents.ignore import parse_ignore
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import check_references
 from gitops_ctl.documents.shape import Flaw
-from gitops_ctl.documents.tree import is_ignore_file, select
-from gitops_ctl.documents.worktree import WorkFile, control_files, scan
+from gitops_ctl.documents.tree import select
+from gitops_ctl.documents.worktree import WorkFile, bytes_of, control_files, scan
 
 if TYPE_CHECKING:
     from gitops_ctl.documents.loader import Document
@@ -130,12 +129,7 @@ def _find(request: CheckRequest) -> _Files:
     seen: set[str] = set()
     for folder in request.folders:
         entries = {entry.path: entry for entry in scan(request.root, path=folder)}
-        ignores = [
-            parse_ignore((request.root / path).read_bytes(), folder=path.rpartition("/")[0])
-            for path, entry in entries.items()
-            if is_ignore_file(entry)
-        ]
-        chosen = select(entries.values(), path=folder, ignores=ignores)
+        chosen = select(entries.values(), path=folder, read=lambda entry: bytes_of(entry, root=request.root))
         found.shown.extend(one for one in chosen.files if one.path not in seen)
         found.hidden.extend(one for one in chosen.hidden if one.path not in seen)
         found.problems.extend(chosen.problems)
@@ -154,7 +148,7 @@ def _digests(root: Path, files: Iterable[WorkFile], stored: StoredRun) -> tuple[
         if digest:
             holds_crds = file.path in stored.crds
         else:
-            data = (root / file.path).read_bytes()
+            data = bytes_of(file, root=root)
             digest, holds_crds = digest_of(data), _CRD_MARK in data
         digests[file.path] = digest
         if holds_crds:

@@ -4,14 +4,14 @@
 Symlinks, submodules and odd names are reported, never followed.
 """
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Final, Generic, NamedTuple, Protocol, TypeVar
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.foldedname import folded
-from gitops_ctl.documents.ignore import IGNORE_FILE, IgnoreRules
-from gitops_ctl.documents.problem import Problem, Severity
+from gitops_ctl.documents.ignore import IGNORE_FILE, IgnoreRules, parse_ignore
+from gitops_ctl.documents.problem import Problem
 
 DOCUMENT_SUFFIXES: Final = (".yaml", ".yml", ".json")
 CONTROL_FOLDER: Final = ".gitops-ctl"
@@ -61,10 +61,13 @@ _DEEPEST: Final = 64
 _ODD: Final = (" /", "./", " \n", ".\n", "\\")
 """Ends of names that some file systems leave out, and the mark of a name that is shown with escapes."""
 
+_LONGEST_TARGET: Final = 200
+_NOT_FOLLOWED: Final = f"put the files themselves there, or name it in {IGNORE_FILE}"
+
 _FORMAT: Final = 0o170000
 _REGULAR: Final = 0o100000
 _SYMLINK: Final = 0o120000
-_SUBMODULE: Final = 0o160000
+SUBMODULE: Final = 0o160000
 
 
 def is_document_name(path: str) -> bool:
@@ -72,7 +75,7 @@ def is_document_name(path: str) -> bool:
     return path.endswith(DOCUMENT_SUFFIXES)
 
 
-def is_ignore_file(entry: Entry) -> bool:
+def _is_ignore_file(entry: Entry) -> bool:
     """True for a `.gitops-ctlignore` in any folder that is a regular file."""
     return has_ignore_name(entry.path) and entry.mode & _FORMAT == _REGULAR
 
@@ -82,20 +85,32 @@ def has_ignore_name(path: str) -> bool:
     return path.endswith(IGNORE_FILE) and path.rpartition("/")[2] == IGNORE_FILE
 
 
-def select(entries: Iterable[EntryT], *, path: str, ignores: Sequence[IgnoreRules]) -> Selection[EntryT]:
-    """Sort the entries below `path` into documents, hidden ones and problems."""
+def is_symlink(entry: Entry) -> bool:
+    """By the mode."""
+    return entry.mode & _FORMAT == _SYMLINK
+
+
+def select(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], bytes]) -> Selection[EntryT]:
+    """Sort the entries below `path` into documents, hidden ones and problems, by the ignore files among them.
+
+    `read` gives the bytes of an entry as Git keeps them: of a symlink, its target.
+    """
+    listed = sorted(entries, key=lambda entry: entry.path)
+    ignores = [
+        parse_ignore(read(entry), folder=entry.path.rpartition("/")[0]) for entry in listed if _is_ignore_file(entry)
+    ]
     files: list[EntryT] = []
     hidden: list[EntryT] = []
     problems = [problem for rules in ignores for problem in rules.problems]
     by_folder = {rules.folder: rules for rules in ignores}
-    for entry in sorted(entries, key=lambda entry: entry.path):
+    for entry in listed:
         if _is_skipped(entry.path, below=path):
             continue
         if _is_ignored(entry.path, by_folder):
             if is_document_name(entry.path):
                 hidden.append(entry)
             continue
-        problem = _path_problem(entry)
+        problem = _path_problem(entry, read)
         if problem is not None:
             problems.append(problem)
         elif is_document_name(entry.path):
@@ -171,19 +186,18 @@ def _is_ignored(file: str, by_folder: dict[str, IgnoreRules]) -> bool:
     return False
 
 
-def _path_problem(entry: Entry) -> Problem | None:
+def _path_problem(entry: EntryT, read: Callable[[EntryT], bytes]) -> Problem | None:
     sound = entry.path.isprintable() and "\\" not in entry.path and len(entry.path) <= LONGEST_PATH
     if entry.mode & _FORMAT == _REGULAR and sound:
         return None
-    name = entry.path.rpartition("/")[2]
-    kind = {_SYMLINK: "a symlink", _SUBMODULE: "a submodule"}.get(entry.mode & _FORMAT)
-    if kind is not None:
-        # Without a document's suffix nothing that was declared can hide behind it.
-        severity: Severity = "error" if is_document_name(name) else "warning"
-        message = f"{kind} is not followed"
-        return Problem(ErrorCode.PATH_REFUSED, message, entry.path, severity=severity)
-    if is_document_name(name):
+    shown = entry.path if sound else entry.path.encode("unicode_escape").decode()[:LONGEST_PATH]
+    # Whatever its name: it may stand for a folder of documents, whose objects would look removed (gitops.md, section 2.2).
+    if is_symlink(entry):
+        target = read(entry)[:_LONGEST_TARGET].decode(errors="replace")
+        return Problem(ErrorCode.PATH_REFUSED, f"a symlink to {target!r} is not followed", shown, hint=_NOT_FOLLOWED)
+    if entry.mode & _FORMAT == SUBMODULE:
+        return Problem(ErrorCode.PATH_REFUSED, "a submodule is not followed", shown, hint=_NOT_FOLLOWED)
+    if is_document_name(entry.path):
         hint = f"rename it to printable characters without a backslash, {LONGEST_PATH} with its folders"
-        shown = entry.path.encode("unicode_escape").decode()[:LONGEST_PATH]
         return Problem(ErrorCode.PATH_REFUSED, "the name of the file is not printable or too long", shown, hint=hint)
     return None

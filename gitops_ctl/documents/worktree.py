@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, TypeAlias
 
-from gitops_ctl.documents.tree import CONTROL_FOLDER, has_ignore_name, is_document_name
+from gitops_ctl.documents.tree import CONTROL_FOLDER, SUBMODULE, Entry, has_ignore_name, is_document_name, is_symlink
 
 _MARKS: Final = (CONTROL_FOLDER, ".git")
 
@@ -25,7 +25,7 @@ class WorkFile:
 
 
 def scan(root: Path, *, path: str = "") -> Iterator[WorkFile]:
-    """Documents, ignore files and links below `root/path`, in no order; other names that begin with a dot are left out.
+    """Documents, ignore files, links and submodules below `root/path`, in no order; other names that begin with a dot are left out.
 
     Raises:
         OSError: a folder cannot be read.
@@ -37,10 +37,22 @@ def scan(root: Path, *, path: str = "") -> Iterator[WorkFile]:
             for entry in entries:
                 name = f"{folder}/{entry.name}" if folder else entry.name
                 if entry.is_dir(follow_symlinks=False):
-                    if not entry.name.startswith("."):
+                    if os.path.lexists(f"{entry.path}/.git"):
+                        yield WorkFile(name, SUBMODULE, (0, 0, 0, 0))
+                    elif not entry.name.startswith("."):
                         stack.append(name)
                 elif entry.is_symlink() or is_document_name(name) or has_ignore_name(name):
                     yield _work_file(name, entry.stat(follow_symlinks=False))
+
+
+def bytes_of(entry: Entry, *, root: Path) -> bytes:
+    """What Git would keep of an entry: of a symlink its target.
+
+    Raises:
+        OSError: it cannot be read.
+    """
+    file = root / entry.path
+    return os.fsencode(file.readlink()) if is_symlink(entry) else file.read_bytes()
 
 
 def control_files(root: Path) -> tuple[WorkFile, ...]:

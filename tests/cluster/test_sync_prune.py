@@ -401,3 +401,15 @@ async def test_a_document_error_stops_the_prune_and_a_hidden_file_keeps_its_obje
     status = await site.until_ready()
     assert await names_of(site) == {"n0001", "n0002", "n0003"}
     assert "HiddenInGit" in next(item for item in status["conditions"] if item["type"] == "Ready")["message"]
+
+
+async def test_G18_a_folder_that_became_a_symlink_is_refused_and_its_objects_stay(site: Bench) -> None:
+    site.push({"site/a.yaml": site.config_map("a"), "site/db/b.yaml": site.config_map("b")})
+    await site.sync(path="site", prune=PRUNE)
+    await site.until_ready()
+    site.repo.git("mv", "site/db", "shared")
+    (site.repo.path / "site/db").symlink_to("../shared")
+    site.push()
+    (held,) = await site.until_held("DocumentInvalid")
+    assert (held["file"], held["message"]) == ("site/db", "a symlink to '../shared' is not followed")
+    assert await names_of(site) == {"a", "b"}

@@ -137,8 +137,23 @@ def test_symlinks_and_odd_names_are_reported_and_not_followed(repo):
         modes={"b.yaml": link, "folder": link},
     )
     assert names(found) == ["a"]
-    assert codes(found.problems) == [ErrorCode.PATH_REFUSED, ErrorCode.PATH_REFUSED]
-    assert [(problem.file, problem.severity) for problem in found.warnings] == [("folder", "warning")]
+    assert codes(found.problems) == [ErrorCode.PATH_REFUSED] * 3
+    assert found.unreadable["folder"].message == "a symlink to '../elsewhere' is not followed"
+
+
+def test_G16_a_submodule_under_the_path_is_refused_unless_it_is_ignored(repo):
+    files, modes = {"a.yaml": config_map("a"), "vendor": "a commit"}, {"vendor": pygit2.enums.FileMode.COMMIT}
+    assert load_tree(repo, files, modes=modes).unreadable["vendor"].message == "a submodule is not followed"
+    assert load_tree(repo, files | {".gitops-ctlignore": "vendor\n"}, modes=modes).problems == ()
+
+
+def test_a_submodule_of_a_checkout_is_refused_as_the_one_of_a_tree(tmp_path):
+    (tmp_path / "vendor").mkdir()
+    (tmp_path / "vendor/.git").write_text("gitdir: ../.git/modules/vendor\n")
+    (tmp_path / "vendor/a.yaml").write_text(config_map("a"))
+    found = load_directory(tmp_path)
+    assert names(found) == []
+    assert found.unreadable["vendor"].message == "a submodule is not followed"
 
 
 def test_a_commit_that_changes_one_file_parses_one_file(repo):

@@ -8,7 +8,7 @@ from gitops_ctl.documents.tree import TreeFile, select
 
 def told(*paths):
     """File and message of each warning."""
-    found = select([TreeFile(path, 0o100644) for path in paths], path="", ignores=())
+    found = select([TreeFile(path, 0o100644) for path in paths], path="", read=lambda _entry: b"")
     assert [entry.path for entry in found.files] == sorted(paths)
     assert not any(problem.is_error for problem in found.problems)
     return [(problem.file, problem.message) for problem in found.problems]
