@@ -39,7 +39,7 @@ from gitops_ctl.sync.fieldpath import owns
 from gitops_ctl.sync.holding import judged
 from gitops_ctl.sync.listing import Listing
 from gitops_ctl.sync.model import UNSEEN, Desired, DesiredState, Entry, Mode, OwnerId, Seen
-from gitops_ctl.sync.prune import PruneFacts, PruneSpec, Survivors, candidates, guard, survivors
+from gitops_ctl.sync.prune import PruneFacts, PruneSpec, Survivors, candidates, declared_beside, guard, survivors
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 WIDTH: Final = 16
@@ -235,6 +235,8 @@ class _Comparing:
             )
             - {""},
             enabled=spec.enabled,
+            declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others),
+            plural_of=self._discovery.plural_of,
         )
         sorted_ = survivors(found, facts=facts)
         total = len(self._question.entries)

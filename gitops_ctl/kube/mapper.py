@@ -56,6 +56,11 @@ class Discovery:
     preferred: dict[GroupKind, Resource] = field(default_factory=dict)
     unavailable: frozenset[tuple[str, str]] = frozenset()
 
+    def plural_of(self, kind: GroupKind) -> str:
+        """The resource name of a kind; empty when it is not served."""
+        found = self.preferred.get(kind)
+        return found.plural if found is not None else ""
+
 
 def discovery_of(resources: Iterable[Resource], *, unavailable: Iterable[tuple[str, str]] = ()) -> Discovery:
     """A table of `resources`; of several versions of a kind the first is preferred."""

@@ -117,6 +117,8 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
         spec=PruneSpec(True, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
         own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
         consent_commit=consent.commit if consent else "",
+        declared=others.keys(),
+        plural_of=discovery.plural_of,
     )
     pruned = await remove_unlisted(removal, tuple(memory.entries.values()), memory=memory, total=len(memory.entries))
     # With the Sync gone nobody would look after what was kept on purpose: it stays, without us.

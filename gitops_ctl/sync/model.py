@@ -204,7 +204,7 @@ class Entry:
     """What the inventory remembers of one object.  An empty `uid` means: it may exist, nobody has seen it yet.
 
     Attributes:
-        keep: the document last applied said that the object is never pruned.
+        keep: its newest document said that the object is never pruned.
         prune_base: entries that the inventory had when the document went; zero unless the inventory has grown since.
     """
 

@@ -5,7 +5,7 @@ are pure.  Only what is in the inventory of this owner can be chosen, a UID goes
 large or not completely known stops the prune.
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final, Literal
 
@@ -13,7 +13,7 @@ from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, Mode, OwnerId, Seen, Unseen, View
-from gitops_ctl.sync.order import NAMESPACE, Deletion
+from gitops_ctl.sync.order import CRD, NAMESPACE, Deletion
 
 SMALL_SET: Final = 5
 """A set of at most this many objects is not measured by its share."""
@@ -70,6 +70,8 @@ class PruneFacts:
         listed_elsewhere: whether another Sync lists an object, so that dropping it is letting go.  Until that one has taken
             it over, the entry stays: whatever carries our mark is in our inventory.
         live_uids: UIDs of the objects that the unit keeps; one UID under two groups is one object (R11).
+        declared: what this unit and others speak of.
+        plural_of: the resource name of a kind, empty when it is not served.
     """
 
     owner: OwnerId
@@ -77,6 +79,8 @@ class PruneFacts:
     listed_elsewhere: Callable[[ObjectId], bool]
     live_uids: frozenset[str] = frozenset()
     enabled: bool = True
+    declared: Collection[ObjectId] = ()
+    plural_of: Callable[[GroupKind], str] = lambda _kind: ""
 
 
 def candidates(state: DesiredState, entries: Iterable[Entry]) -> tuple[Entry, ...]:
@@ -131,7 +135,8 @@ def survivors(found: Iterable[Entry], *, facts: PruneFacts) -> Survivors:
     kept: dict[ObjectId, str] = {}
     unknown: list[ObjectId] = []
     terminating: list[ObjectId] = []
-    for entry in found:
+    entries = tuple(found)
+    for entry in entries:
         seen = facts.see(entry)
         if isinstance(seen, Unseen):
             unknown.append(entry.id)
@@ -147,7 +152,27 @@ def survivors(found: Iterable[Entry], *, facts: PruneFacts) -> Survivors:
             terminating.append(entry.id)
         else:
             doomed.append(Deletion(entry, seen))
+    if any(item.entry.id.group_kind in (NAMESPACE, CRD) for item in doomed):
+        promised = {entry.id for entry in entries if entry.keep}.intersection(unknown)
+        holders = _holders({*kept, *promised, *facts.declared}, facts)
+        for holder in holders.keys() & {item.entry.id for item in doomed}:
+            kept[holder] = f"its deletion would take along {holders[holder]}, which stays"
+        doomed = [item for item in doomed if item.entry.id not in kept]
     return Survivors(tuple(doomed), tuple(released), kept, tuple(unknown), tuple(terminating))
+
+
+def _holders(staying: Iterable[ObjectId], facts: PruneFacts) -> dict[ObjectId, ObjectId]:
+    """The namespaces and definitions of objects, each with the first of them: the server deletes what these hold."""
+    found: dict[ObjectId, ObjectId] = {}
+    for item in sorted(staying):
+        found.setdefault(ObjectId(NAMESPACE.group, NAMESPACE.kind, "", item.namespace), item)
+        found.setdefault(ObjectId(CRD.group, CRD.kind, "", f"{facts.plural_of(item.group_kind)}.{item.group}"), item)
+    return found
+
+
+def declared_beside(found: Iterable[Entry], *, state: DesiredState, entries: Iterable[ObjectId]) -> frozenset[ObjectId]:
+    """What a unit stands behind: all that it speaks of, and the entries that are no candidates."""
+    return state.lists | frozenset(entries).difference(entry.id for entry in found)
 
 
 def _not_ours(entry: Entry, seen: View, facts: PruneFacts) -> bool:

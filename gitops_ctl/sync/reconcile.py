@@ -25,7 +25,7 @@ from gitops_ctl.sync.earlier import Earlier
 from gitops_ctl.sync.listing import made_from_of
 from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, OwnerId, Seen, Unseen
 from gitops_ctl.sync.plan import Drift, Facts, Plan, decide, plan
-from gitops_ctl.sync.prune import PruneSpec, candidates, hidden_entries, ignored_entries, waiting_for
+from gitops_ctl.sync.prune import PruneSpec, candidates, declared_beside, hidden_entries, ignored_entries, waiting_for
 from gitops_ctl.sync.recovery import load_record, write_again_if_gone
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
 from gitops_ctl.sync.remove import Remover
@@ -331,11 +331,12 @@ async def _apply(job: _Work, run: Pass, planned: Plan) -> None:
 
 
 async def _note_moves(run: Pass) -> None:
-    """Entries say from which file their objects come; what only moved to another file, or came back, is not applied again."""
+    """Entries say from which file their objects come and whether they are kept, also of what is held, ignored or only moved."""
     moved = {
-        item: replace(entry, file=desired.file, prune_base=0)
+        item: replace(entry, file=desired.file, keep=desired.keep, prune_base=0)
         for item, desired in run.state.objects.items()
-        if (entry := run.entries.get(item)) is not None and (entry.file != desired.file or entry.prune_base)
+        if (entry := run.entries.get(item)) is not None
+        and (entry.file != desired.file or entry.prune_base or entry.keep != desired.keep)
     }
     if moved:
         run.entries.update(moved)
@@ -367,6 +368,8 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
             waits=waiting_for(found, unsure=job.unsure),
             delay_s=to_seconds(spec.delay or "0s"),
             now_s=job.now_s,
+            declared=declared_beside(found, state=state, entries=run.entries).union(job.others),
+            plural_of=job.discovery.plural_of,
         )
         pruned = await remove_unlisted(removal, found, memory=memory, total=len(run.entries))
         await _drop(job, run, pruned.dropped)

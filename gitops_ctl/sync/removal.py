@@ -4,10 +4,10 @@ Sorting and guards are in `prune`, deleting is in `remove`; here they meet the i
 when its object is surely gone or is somebody else's (R04).
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
-from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.sync.model import UNSEEN, Entry, OwnerId, Seen, Unseen
 from gitops_ctl.sync.order import Deletion
 from gitops_ctl.sync.prune import Guarded, PruneFacts, PruneSpec, Survivors, guard, set_digest, survivors
@@ -29,6 +29,7 @@ class Removal:
         own: the Sync's ServiceAccount, for the order.
         waits: entries that are part of the set and go in a later pass.
         delay_s: how long no document of the set must have been there, counted up to `now_s`.
+        declared, plural_of: as in `PruneFacts`.
     """
 
     owner: OwnerId
@@ -43,6 +44,8 @@ class Removal:
     waits: frozenset[ObjectId] = frozenset()
     delay_s: float = 0.0
     now_s: float = 0.0
+    declared: Collection[ObjectId] = ()
+    plural_of: Callable[[GroupKind], str] = lambda _kind: ""
 
 
 @dataclass(slots=True)
@@ -69,8 +72,7 @@ async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: M
     refused: dict[ObjectId, str] = {}
     await _read_unseen(removal, entries := tuple(found), memory=memory, refused=refused)
     removal = await _verified(removal, entries, refused=refused)
-    facts = PruneFacts(removal.owner, removal.see, removal.listed_elsewhere, removal.live_uids, removal.spec.enabled)
-    sorted_ = survivors(entries, facts=facts)
+    sorted_ = survivors(entries, facts=_facts(removal))
     pruned = Pruned(kept=dict(sorted_.kept), terminating=sorted_.terminating, unknown=sorted_.unknown)
     judged = _judge(removal, sorted_, entries=entries, memory=memory, total=total)
     pruned.blocked = judged.message
@@ -96,6 +98,18 @@ async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: M
     if not (sorted_.doomed or sorted_.terminating or sorted_.unknown):
         memory.permitted = frozenset()
     return pruned
+
+
+def _facts(removal: Removal) -> PruneFacts:
+    return PruneFacts(
+        removal.owner,
+        removal.see,
+        removal.listed_elsewhere,
+        removal.live_uids,
+        removal.spec.enabled,
+        removal.declared,
+        removal.plural_of,
+    )
 
 
 def _left_s(removal: Removal, doomed: tuple[Deletion, ...], memory: Memory) -> float:

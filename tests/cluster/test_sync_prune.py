@@ -413,3 +413,30 @@ async def test_G18_a_folder_that_became_a_symlink_is_refused_and_its_objects_sta
     (held,) = await site.until_held("DocumentInvalid")
     assert (held["file"], held["message"]) == ("site/db", "a symlink to '../shared' is not followed")
     assert await names_of(site) == {"a", "b"}
+
+
+async def test_an_object_that_is_handed_over_without_an_apply_is_kept_when_its_document_goes(site: Bench) -> None:
+    site.push({"a.yaml": site.config_map("a"), "b.yaml": site.config_map("b")})
+    await site.sync(prune=PRUNE)
+    await site.until_ready()
+    await site.until_ready(commit=site.push({"b.yaml": site.config_map("b", apply="Ignore", prune="disabled")}))
+    status = await site.until_ready(commit=site.push(delete=["b.yaml"]))
+    assert status["counts"]["kept"] == 1
+    assert await names_of(site) == {"a", "b"}
+
+
+async def test_a_namespace_stays_while_an_object_in_it_is_declared_or_kept(site: Bench) -> None:
+    space = f"{site.namespace}-app"
+    meta = {"name": "data", "namespace": space, "annotations": {"gitops-ctl.dev/prune": "disabled"}}
+    files = {
+        "space.yaml": document({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": space}}),
+        "data.yaml": document({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta}),
+    }
+    site.push({**files, "a.yaml": site.config_map("a")})
+    await site.sync(prune=PRUNE)
+    await site.until_ready()
+    for kept, file in enumerate(files, start=1):
+        status = await site.until_ready(commit=site.push(delete=[file]))
+        assert status["counts"]["kept"] == kept
+        assert f"would take along ConfigMap/{space}/data" in (await site.condition())["message"]
+        assert (await site.get("namespaces", space, namespace=""))["status"]["phase"] == "Active"

@@ -2,6 +2,7 @@
 
 import hashlib
 from collections.abc import Mapping
+from dataclasses import replace
 
 import pytest
 
@@ -195,3 +196,26 @@ def test_R11_only_what_depends_on_an_object_of_unknown_fate_waits_with_its_remov
         "its namespace",
     ]
     assert waiting_for(entries, unsure=[]) == frozenset()
+
+
+SPACE = Entry(ObjectId("", "Namespace", "", "lab"), "v1", "uid-lab")
+DEFINITION = Entry(ObjectId("apiextensions.k8s.io", "CustomResourceDefinition", "", "vlans.example.net"), "v1", "uid-d")
+VLAN = stale("ten", kind="Vlan", group="example.net")
+
+
+@pytest.mark.parametrize("holder", [SPACE, DEFINITION], ids=["namespace", "definition"])
+@pytest.mark.parametrize("why", ["annotated", "annotated-and-unseen", "declared"])
+def test_what_would_take_along_an_object_that_stays_is_kept(holder: Entry, why: str) -> None:
+    shown: dict[Entry, Seen] = {holder: live(holder)}
+    if why != "declared":
+        shown[replace(VLAN, keep=True)] = live(VLAN) if why == "annotated" else UNSEEN
+    found = sort(shown, declared=[VLAN.id] if why == "declared" else [], plural_of=lambda _kind: "vlans")
+    assert found.doomed == ()
+    assert found.kept[holder.id] == f"its deletion would take along {VLAN.id}, which stays"
+
+
+def test_a_namespace_and_a_definition_go_when_all_that_they_hold_goes() -> None:
+    elsewhere = ObjectId("", "ConfigMap", "other", "a")
+    shown = {item: live(item) for item in (SPACE, DEFINITION, VLAN)}
+    found = sort(shown, declared=[elsewhere], plural_of=lambda kind: f"{kind.kind.lower()}s")
+    assert {item.entry for item in found.doomed} == shown.keys()
