@@ -105,11 +105,11 @@ class SyncController:
         if revision is None:
             return None, SOURCE_S
         if isinstance(revision, Outcome):
-            memory.requested = requested
+            memory.requested, memory.done = requested, ()
             return replace(revision, requested=answered), None
         waits = self._dependencies(sync, tree)
         if waits:
-            memory.requested = requested
+            memory.requested, memory.done = requested, ()
             return replace(waits, revision=revision.commit, requested=answered), DEPENDENCY_S
         if not answered and is_quiet(self._world, sync, revision, memory):
             return None, max(0.0, memory.due_s - self._world.clock.boot_s())

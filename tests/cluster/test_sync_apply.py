@@ -446,3 +446,15 @@ async def test_a_dry_run_per_stage_holds_what_the_server_refuses_before_the_stag
     (held,) = await site.until_held("ApplyRefused")
     assert held["message"].startswith("dry run: ")
     assert site.manager.calls["apply", "configmaps"] == 1
+
+
+async def test_a_sync_is_ready_again_as_soon_as_its_dependency_is(site: Bench) -> None:
+    site.push({"base/a.yaml": site.config_map("a"), "app/b.yaml": site.config_map("b")})
+    await site.sync("base", path="base")
+    await site.sync(path="app", dependsOn=["base"])
+    await site.until_ready()
+    await site.request()  # nothing is due after this pass
+    await site.sync("base", path="base", suspend=True)
+    await site.until_reason("DependencyNotReady")
+    await site.sync("base", path="base")
+    await site.until_ready()
