@@ -73,7 +73,8 @@ def check_references(nodes: Iterable[Node], *, declared: frozenset[ObjectId]) ->
     for node in listed_nodes:
         for reference in node.references:
             target = reference.target
-            if target in declared:
+            # A document without a namespace gets that of its Sync, which is not known here.
+            if target in declared or ObjectId(target.group, target.kind, "", target.name) in declared:
                 continue
             if reference.strict:
                 message = f"{target} is not declared in Git"

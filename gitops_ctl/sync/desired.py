@@ -158,6 +158,7 @@ class _Builder:
             return
         fault = self._fault(identity, document)
         if fault is not None:
+            self.objects.pop(identity, None)
             self.held[identity] = Held(identity, *fault, document.file, document.line)
             self.faulty = True
             return
@@ -184,7 +185,7 @@ class _Builder:
             stage=stage_of(identity.group_kind),
             owner=self.unit.owner,
             introduced=introduced,
-            depends_on=depends_on,
+            depends_on=tuple(map(self.located, depends_on)),
             mode=mode,
             consents=_consents(by, annotations),
             standing=self._standing(document, identity, by) if has_rules(identity.group_kind) else NOBODY,
@@ -205,7 +206,7 @@ class _Builder:
         return Standing(left, {**void, **dict.fromkeys(shared, why)})
 
     def _is_the_same(self, before: Desired, document: Document) -> bool:
-        """Whether an object was made from this very document; what somebody stands behind is always looked at again."""
+        """Whether an object was made from this very document; what somebody stands behind, or what waits, is always looked at again."""
         return (
             before.tree is document.tree
             and (before.file, before.line) == (document.file, document.line)
@@ -213,6 +214,7 @@ class _Builder:
             and CONSENT_ANNOTATIONS.isdisjoint(object_at(document.tree, "metadata", "annotations"))
             and not has_rules(document.id.group_kind)
             and not before.introduced
+            and not before.depends_on
             and not self.provenance.about(document.id)
         )
 
@@ -229,6 +231,9 @@ class _Builder:
             owner.source,
         ):
             return ErrorCode.OWN_SOURCE, "the document would change the GitSource that it comes from"
+        if (first := self.objects.get(identity)) is not None:
+            text = f"{identity} is declared twice by spec.targetNamespace, first in {first.file}:{first.line}"
+            return ErrorCode.DUPLICATE_IDENTITY, text
         if not identity.namespace and self.scope(document.gvk):
             return ErrorCode.RULE, "the document names no namespace, and spec.targetNamespace of the Sync is not set"
         return None

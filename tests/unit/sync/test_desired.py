@@ -8,6 +8,7 @@ import pytest
 import gitops_ctl.cni.holds  # noqa: F401 - registers the rules of a TalosCluster
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.documents.references import Node, check_references, references_of
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state, is_consented
 from gitops_ctl.sync.model import OwnerId, Standing
 from tests.support.sync import NOBODY, OTHER, OWNER, config_map, consent_by, desired, documents, is_namespaced, state_of
@@ -187,3 +188,25 @@ def test_a_consent_counts_where_no_other_sync_makes_another_object_of_its_docume
 ) -> None:
     assert consented_in(namespace).of(CONFIRM_AT) is not None
     assert consented_in(namespace, other).of(CONFIRM_AT) is not None
+
+
+def bare(name: str, **more: Any) -> str:
+    """YAML of a ConfigMap that names no namespace."""
+    return config_map(name, **more).replace("\n  namespace: lab", "")
+
+
+@pytest.mark.parametrize("texts", [(bare("a"), config_map("a")), (config_map("a"), bare("a"))])
+def test_Y10_two_documents_that_the_target_namespace_makes_one_object_hold_it(texts: tuple[str, str]) -> None:
+    state = state_of("".join(texts), unit=UnitSpec(OWNER, target_namespace="lab"))
+    assert [held.code for held in state.held] == [ErrorCode.DUPLICATE_IDENTITY]
+    assert not state.objects
+    assert not state.complete
+
+
+@pytest.mark.parametrize("named", ["ConfigMap/a", "ConfigMap/lab/a"])
+def test_a_dependency_without_a_namespace_lies_in_the_target_namespace(named: str) -> None:
+    text = bare("a") + bare("b", annotations={"gitops-ctl.dev/depends-on": named})
+    first, second = state_of(text, unit=UnitSpec(OWNER, target_namespace="lab")).objects.values()
+    assert second.depends_on == (first.id,)
+    nodes = [Node(one.id, references_of(one.tree)) for one in documents(text).documents]
+    assert list(check_references(nodes, declared=frozenset(node.id for node in nodes))) == []
