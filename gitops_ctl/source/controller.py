@@ -290,9 +290,9 @@ class SourceController:
         return min(delay_s, PENDING_RETRY_S) if facts.pending else delay_s
 
     async def _pass(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
-        request = await self._fetch_request(source)
         if source.spec.suspend:
-            return await self._again(source, request, memory=memory, facts=facts)
+            return await self._again(source, memory=memory, facts=facts)
+        request = await self._fetch_request(source)
         # A push was announced: the fetch asks for the ref as well, and a process less is started.
         if not memory.hinted:
             tip = await self._ports.git.resolve(request)
@@ -361,35 +361,32 @@ class SourceController:
         Drift repair at the accepted revision needs no server, and a new root needs none to stop the effects of what it does
         not contain.  Whatever is wrong with the copy, the poll's error is told.
         """
-        accepted = facts.accepted
-        if accepted is None or source.spec.trust is None:
+        if facts.accepted is None or source.spec.trust is None:
             return _Pass(facts)
         if memory.lease is not None and not _is_due_again(source, facts):
             return _Pass(facts)
         try:
-            url = parse_url(source.spec.url, allow_file=self._allow_file)
-            repository = self._repository(source, url)
-            if not await asyncio.to_thread(holds, repository, accepted.revision):
-                return _Pass(facts)
-            request = FetchRequest(url=url, repository=repository, ref=_ref_of(source))
-            tip = RemoteTip(accepted.revision, accepted.tag or None)
-            found = await self._judge(source, request, tip=tip, memory=memory, facts=facts)
+            found = await self._judge_copy(source, memory=memory, facts=facts)
         except GitopsError as error:
             log.info("local copy not usable", code=error.code.label)
             return _Pass(facts)
         return replace(found, is_about_tip=False)
 
-    async def _again(self, source: GitSource, request: FetchRequest, *, memory: _Memory, facts: Facts) -> _Pass:
+    async def _again(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
         """While suspended nothing is fetched; what was accepted is handed over again after a restart."""
         if facts.accepted is None or source.spec.trust is None:
             return _Pass(facts)
         if memory.judged and not _is_due_again(source, facts):
             return _Pass(facts)
-        if not request.repository.exists():
-            raise BlockedError(
-                f"{facts.accepted.revision} is not in the local copy, and nothing is fetched while suspended",
-                code=ErrorCode.SUSPENDED,
-            )
+        return await self._judge_copy(source, memory=memory, facts=facts)
+
+    async def _judge_copy(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
+        assert facts.accepted is not None
+        url = parse_url(source.spec.url, allow_file=self._allow_file)
+        request = FetchRequest(url=url, repository=self._repository(source, url), ref=_ref_of(source))
+        if not await asyncio.to_thread(holds, request.repository, facts.accepted.revision):
+            text = f"{facts.accepted.revision} is not in the local copy, so its Syncs repair nothing"
+            raise BlockedError(text, code=ErrorCode.SUSPENDED, hint="resume the source; it can be suspended again")
         tip = RemoteTip(facts.accepted.revision, facts.accepted.tag or None)
         return await self._judge(source, request, tip=tip, memory=memory, facts=facts)
 

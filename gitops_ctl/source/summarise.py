@@ -85,7 +85,9 @@ def conditions_of(facts: Facts, *, interval_s: float) -> tuple[Condition, ...]:
 
 def _main(facts: Facts) -> Iterator[Condition]:
     """Ready, and Reconciling or Stalled; never both of these."""
-    if facts.suspended:
+    if facts.suspended and facts.error is not None:
+        yield from _failed(facts.error, in_force="")
+    elif facts.suspended:
         yield Condition("Ready", "True" if facts.accepted else "False", "Suspended", _suspended_text(facts))
     elif facts.error is not None:
         yield from _failed(facts.error, in_force=_in_force(facts))

@@ -3,6 +3,8 @@
 In scope: what the source says and what stays applied.  Out of scope: how the refs are read from a server (tests/peers).
 """
 
+import shutil
+
 import pytest
 
 from tests.support.product import PLATFORM, Product, config_map, people, product_world  # noqa: F401
@@ -149,3 +151,19 @@ async def test_X01_a_new_root_stops_the_effects_of_what_it_does_not_contain_with
         return await world.config_map("base") == "1"
 
     await until(repaired, what="effects begin again under the root that contains the accepted revision")
+
+
+async def test_a_suspended_source_that_lost_its_copy_says_that_nothing_is_repaired(world: Product) -> None:
+    await world.source(suspend=True)
+    await world.until_reason("Suspended")
+    await world.stop()
+    shutil.rmtree(world.cache)
+    await world.start()
+
+    async def not_ready() -> bool:
+        return bool((await world.condition())["status"] == "False")
+
+    await until(not_ready, what="the source says that its copy is gone")
+    assert "its Syncs repair nothing (resume the source" in (await world.condition())["message"]
+    await world.source()
+    await world.until_applied(world.push({"site/base.yaml": config_map("base", "2")}))
