@@ -28,7 +28,7 @@ from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.declared import declared
-from gitops_ctl.trust.introduced import provenance_of
+from gitops_ctl.trust.introduced import last_change
 from gitops_ctl.trust.report import to_json
 from gitops_ctl.trust.survey import survey
 
@@ -214,8 +214,7 @@ def _history(checkout: Checkout, *, wanted: ObjectId, facts: JsonObject, policy_
     if document is None:
         raise NotFound(f"{wanted} is not declared in {request.tip}")
     cache = VerdictCache()
-    answers = provenance_of(store, request=request, commit=request.tip, documents=[document], cache=cache)
-    touched = answers.touched(document.id)
+    touched = last_change(store, request=request, document=document, cache=cache)
     place: dict[str, JsonValue] = {"file": f"{document.file}:{document.line}"}
     if touched is None:
         return place | {"history": f"unchanged since the root {request.root.commit}"}

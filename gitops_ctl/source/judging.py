@@ -8,7 +8,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.index import DocumentCache, load_set
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import TreeLimits
@@ -84,23 +83,8 @@ def _provenance(
     limits: TreeLimits,
 ) -> Provenance:
     root = request.root.commit
-    known = caches.provenance if caches.provenance is not None and caches.provenance[0] == root else None
-    if known is not None and known[1] == commit:
-        return known[2]
-    documents = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits).documents
-    try:
-        found = provenance_of(
-            store,
-            request=request,
-            commit=commit,
-            documents=documents,
-            cache=caches.verdicts,
-            previous=known[1:] if known is not None else None,
-        )
-    except GitopsError:
-        # An earlier answer may belong to a history that is gone (a new root): begin without it.
-        if known is None:
-            raise
+    if caches.provenance is None or caches.provenance[:2] != (root, commit):
+        documents = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits).documents
         found = provenance_of(store, request=request, commit=commit, documents=documents, cache=caches.verdicts)
-    caches.provenance = (root, commit, found)
-    return found
+        caches.provenance = (root, commit, found)
+    return caches.provenance[2]

@@ -1,4 +1,4 @@
-"""Builds the `Provenance` of an accepted revision: who introduced its authorising fields, and what changed each object last.
+"""Builds the `Provenance` of an accepted revision: who introduced its authorising fields.
 
 A consent that is not spent yet is looked at with the eyes of the newest policy (gitops.md, sections 4.4 and 4.6): the person must
 still hold a role of the rule, the signature must still count, and where the rule asks for it somebody else must have introduced
@@ -19,7 +19,6 @@ from gitops_ctl.trust.lines import Lines
 from gitops_ctl.trust.policies import Policies
 from gitops_ctl.trust.provenance import Introduced, Provenance
 from gitops_ctl.trust.rulebook import TrustPolicy
-from gitops_ctl.trust.touched import touched_by
 from gitops_ctl.trust.verbs import consented_fields, followed_fields
 
 
@@ -30,7 +29,6 @@ def provenance_of(
     commit: str,
     documents: Iterable[Document],
     cache: VerdictCache,
-    previous: tuple[str, Provenance] | None = None,
 ) -> Provenance:
     """Answers about one accepted commit.
 
@@ -40,31 +38,32 @@ def provenance_of(
         commit: an accepted commit of the first-parent line.
         documents: those of the commit's tree that will be asked about.
         cache: of the source.
-        previous: an earlier accepted commit of the same line with its answers, which makes this fast.
 
     Raises:
         NotFound: history is missing.
-        Refused: the earlier commit does not lie on the line.
     """
     lines = Lines(store, root=request.root.commit, tip=commit)
     blobs = BlobDocuments(store, cache=cache.documents, policy_path=request.policy_path)
-    listed = list(documents)
     newest = _policy_at(store, commit, request=request, cache=cache)
     judge = judge_at(
         store, request=request, cache=cache, lines=lines, revoked=newest.revoked if newest is not None else ()
     )
     builder = _Builder(store, judge=judge, lines=lines, blobs=blobs, newest=newest)
-    for document in listed:
+    for document in documents:
         builder.add(document, commit=commit)
-    objects = touched_by(
-        store,
-        documents=listed,
-        blobs=blobs,
-        lines=lines,
-        commit=commit,
-        previous=None if previous is None else (previous[0], previous[1].objects),
-    )
-    return Provenance(builder.fields, objects, builder.void, frozenset(builder.lost))
+    return Provenance(builder.fields, builder.void, frozenset(builder.lost))
+
+
+def last_change(store: ObjectStore, *, request: RangeRequest, document: Document, cache: VerdictCache) -> str | None:
+    """The commit that gave a document of the tip its present content; None for what stood in the pinned root.
+
+    Raises:
+        NotFound: history is missing.
+    """
+    lines = Lines(store, root=request.root.commit, tip=request.tip)
+    blobs = BlobDocuments(store, cache=cache.documents, policy_path=request.policy_path)
+    looks = Introducers(store, documents=blobs, judged=lambda: lines.judged)
+    return looks.of_field(document.id, "", path=document.file, commit=request.tip)
 
 
 def _policy_at(store: ObjectStore, commit: str, *, request: RangeRequest, cache: VerdictCache) -> TrustPolicy | None:

@@ -41,13 +41,11 @@ class Provenance:
 
     Attributes:
         fields: (object, JSON pointer) of authorising fields, and of what they authorise, to who introduced the value.
-        objects: object to the commit that last changed it.
         void: (object, JSON pointer) of values that stand in Git and authorise nothing, to the reason; not in `fields`.
         lost: those of `void` whose introducer signed with a key, or in a commit, that no longer counts.
     """
 
     fields: Mapping[tuple[ObjectId, str], Introduced] = field(default_factory=dict)
-    objects: Mapping[ObjectId, str] = field(default_factory=dict)
     void: Mapping[tuple[ObjectId, str], str] = field(default_factory=dict)
     lost: frozenset[tuple[ObjectId, str]] = frozenset()
 
@@ -73,10 +71,6 @@ class Provenance:
         for (identity, pointer), introduced in self.fields.items():
             found.setdefault(identity, {})[pointer] = introduced
         return found
-
-    def touched(self, identity: ObjectId) -> str | None:
-        """The commit that last changed an object; None for what stood in the root."""
-        return self.objects.get(identity)
 
 
 @dataclass(frozen=True)

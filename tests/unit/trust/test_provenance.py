@@ -8,7 +8,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.index import load_set
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest
-from gitops_ctl.trust.introduced import provenance_of
+from gitops_ctl.trust.introduced import last_change, provenance_of
 from gitops_ctl.trust.provenance import Provenance
 from tests.support.trust import DEFAULT_RULES, NOW, URL, Story, Team, config_map, person
 from tests.support.trust_rollouts import rollout
@@ -34,18 +34,27 @@ def told(tmp_path: Path, team: Team) -> Story:
     )
 
 
-def provenance(story: Story, previous: tuple[str, Provenance] | None = None) -> Provenance:
+def accepted(story: Story) -> RangeRequest:
     tip = story.repo.head("main")
     verdict = story.judge(tip)
     assert verdict.verdict == "Accepted"
-    request = RangeRequest(
+    return RangeRequest(
         url=URL, ref="main", root=story.root, accepted=tip, tip=tip, first_seen=story.first_seen, now=story.now
     )
+
+
+def provenance(story: Story) -> Provenance:
+    request = accepted(story)
     with ObjectStore.open(story.repo.git_dir) as store:
-        documents = load_set(store, tree=store.links(tip).tree, cache=story.cache.documents).documents
-        return provenance_of(
-            store, request=request, commit=tip, documents=documents, cache=story.cache, previous=previous
-        )
+        documents = load_set(store, tree=store.links(request.tip).tree, cache=story.cache.documents).documents
+        return provenance_of(store, request=request, commit=request.tip, documents=documents, cache=story.cache)
+
+
+def touched(story: Story, name: ObjectId) -> str | None:
+    request = accepted(story)
+    with ObjectStore.open(story.repo.git_dir) as store:
+        document = load_set(store, tree=store.links(request.tip).tree, cache=story.cache.documents).by_id[name]
+        return last_change(store, request=request, document=document, cache=story.cache)
 
 
 def test_the_introducer_of_a_field_is_the_person_judged_for_its_present_value(told: Story, team: Team) -> None:
@@ -71,7 +80,7 @@ def test_moving_a_document_introduces_none_of_its_fields_anew(told: Story, team:
     found = answers.of(ROLLOUT, "/spec/approval")
     assert found is not None
     assert found.commit == approved
-    assert answers.touched(ROLLOUT) == approved
+    assert touched(told, ROLLOUT) == approved
 
 
 def test_a_value_that_was_changed_and_brought_back_is_introduced_anew(told: Story, team: Team) -> None:
@@ -95,7 +104,7 @@ def test_an_introducer_is_found_through_the_merge_that_brought_it_in(told: Story
     found = answers.of(ROLLOUT, "/spec/approval")
     assert found is not None
     assert (found.commit, found.person) == (approved, "bob")
-    assert answers.touched(ROLLOUT) == approved
+    assert touched(told, ROLLOUT) == approved
 
 
 def test_what_stands_in_the_tree_of_the_root_has_no_introducer(tmp_path: Path, team: Team) -> None:
@@ -104,7 +113,7 @@ def test_what_stands_in_the_tree_of_the_root_has_no_introducer(tmp_path: Path, t
     story.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
     answers = provenance(story)
     assert answers.of(ROLLOUT, "/spec/approval") is None
-    assert answers.touched(ROLLOUT) is None
+    assert touched(story, ROLLOUT) is None
 
 
 def test_an_approval_of_a_plan_that_stood_in_the_root_waits_for_the_plan_anew(tmp_path: Path, team: Team) -> None:
@@ -152,14 +161,11 @@ def test_a_consent_annotation_has_an_introducer(told: Story, team: Team) -> None
     assert (found.commit, found.person, found.verb) == (consent, "bob", "consent")
 
 
-def test_the_commit_that_touched_each_object_last_is_known_and_kept_between_revisions(told: Story, team: Team) -> None:
+def test_the_commit_that_touched_each_object_last_is_known(told: Story, team: Team) -> None:
     a = told.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
     b = told.repo.commit({"clusters/b.yaml": config_map("b")}, signer=team["ann"])
-    first = provenance(told)
     other = ObjectId("", "ConfigMap", "demo", "b")
-    assert (first.touched(MAP), first.touched(other)) == (a, b)
+    assert (touched(told, MAP), touched(told, other)) == (a, b)
     again = told.repo.commit({"clusters/b.yaml": config_map("b", x="1")}, signer=team["ann"])
-    for previous in (None, (b, first)):
-        answers = provenance(told, previous)
-        assert (answers.touched(MAP), answers.touched(other)) == (a, again)
-    assert answers.touched(ObjectId("", "ConfigMap", "demo", "old")) is None
+    assert (touched(told, MAP), touched(told, other)) == (a, again)
+    assert touched(told, ObjectId("", "ConfigMap", "demo", "old")) is None
