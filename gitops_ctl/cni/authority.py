@@ -40,14 +40,14 @@ class AuthorityReader:
 def answer(document: Document, *, revision: AcceptedRevision, live: Cluster, held: str) -> Authority:
     """What a document of an accepted revision says, beside what is in the cluster.  Pure."""
     declared_cluster = cluster_of(document.tree)
-    introduced = revision.provenance.of(document.id, CONSENT)
+    introduced = revision.provenance.of(document.place, CONSENT)
     counts = introduced is not None and introduced.verb == "consent"
     return Authority(
         revision=revision.commit,
         mode=declared_cluster.mode,
         consent=declared_cluster.consent,
         introduced=Introduction(introduced.commit, introduced.person) if introduced is not None and counts else None,
-        why_void=revision.provenance.why_void(document.id, CONSENT),
+        why_void=revision.provenance.why_void(document.place, CONSENT),
         steering=_steering(document, revision=revision, live=live.steering),
         source=revision.source.name,
         file=document.file if not document.base else "",
@@ -62,7 +62,7 @@ def _steering(document: Document, *, revision: AcceptedRevision, live: Steering)
     """
 
     def counts(member: str) -> bool:
-        introduced = revision.provenance.of(document.id, f"{_STEERING}/{member}")
+        introduced = revision.provenance.of(document.place, f"{_STEERING}/{member}")
         return introduced is not None and introduced.verb == "control"
 
     asked = cluster_of(document.tree).steering

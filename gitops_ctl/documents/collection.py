@@ -11,10 +11,11 @@ from pathlib import Path
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.charts import in_charts
-from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, load
+from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, Place, load
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
 from gitops_ctl.documents.tree import TreeFile, select
+from gitops_ctl.documents.units import unit_folders, unit_of
 from gitops_ctl.documents.worktree import bytes_of, control_files, scan
 
 _GIT_ONLY_NAMES = frozenset(kind.kind for kind in GIT_ONLY_KINDS)
@@ -34,6 +35,7 @@ class DocumentSet:
         hidden_ids: the objects that these files declare: kept, never pruned for being hidden (gitops.md, section 5.1).
         hidden_broken: hidden files of which not every document could be read, so that they may declare more.
         git_only: trust policies and consents; checked, never applied.
+        twins: further documents of an identity in other files; errors, unless each is of another Sync.
     """
 
     tree: str
@@ -45,6 +47,7 @@ class DocumentSet:
     hidden_ids: frozenset[ObjectId] = frozenset()
     hidden_broken: frozenset[str] = frozenset()
     git_only: tuple[Document, ...] = ()
+    twins: tuple[Document, ...] = ()
 
     @cached_property
     def by_id(self) -> Mapping[ObjectId, Document]:
@@ -112,16 +115,26 @@ class FileReader:
 
 
 def assemble(
-    reader: FileReader, entries: Iterable[TreeFile], *, path: str, control: Iterable[TreeFile] = (), tree: str = ""
+    reader: FileReader,
+    entries: Iterable[TreeFile],
+    *,
+    path: str,
+    control: Iterable[TreeFile] = (),
+    tree: str = "",
+    by_unit: bool = False,
 ) -> DocumentSet:
-    """Load the documents among the entries and put them together; `control` are trust policy and consents."""
+    """Load the documents among the entries and put them together.
+
+    `control` are trust policy and consents.  `by_unit`: each Sync among the documents may declare an identity of its own.
+    """
     selection = select(entries, path=path, read=reader.read)
     loaded = [reader.load(entry) for entry in (*selection.files, *control)]
     hidden = {entry.path: reader.load(entry) for entry in selection.hidden}
     found = [document for one in loaded for document in one.documents]
     git_only = [document for document in found if _is_git_only(document)]
-    documents, repeated = split_repeated(
-        [document for document in found if not _is_git_only(document)] if git_only else found
+    documents, twins, repeated = _split_repeated(
+        [document for document in found if not _is_git_only(document)] if git_only else found,
+        folders=unit_folders(found) if by_unit else frozenset(),
     )
     problems = in_reading_order(
         in_charts((*selection.problems, *(problem for one in loaded for problem in one.problems), *repeated))
@@ -138,19 +151,30 @@ def assemble(
             file for file, one in hidden.items() if any(problem.is_error for problem in one.problems)
         ),
         git_only=tuple(git_only),
+        twins=twins,
     )
 
 
-def split_repeated(documents: Iterable[Document]) -> tuple[tuple[Document, ...], tuple[Problem, ...]]:
-    """The first declaration of each identity, and a problem for every other one (fault Y10)."""
+def _split_repeated(
+    documents: Iterable[Document], *, folders: frozenset[str]
+) -> tuple[tuple[Document, ...], tuple[Document, ...], tuple[Problem, ...]]:
+    """The first declaration of each identity, its twins, and a problem for each further one of a unit (fault Y10)."""
     first: dict[ObjectId, Document] = {}
+    twins: dict[Place, Document] = {}
+    in_unit: dict[tuple[ObjectId, str], Document] = {}
     problems: list[Problem] = []
     for document in documents:
         known = first.setdefault(document.id, document)
+        if known is document:
+            continue
+        if known.file != document.file:
+            twins.setdefault(document.place, document)
+        in_unit.setdefault((known.id, unit_of(known.file, folders=folders)), known)
+        known = in_unit.setdefault((document.id, unit_of(document.file, folders=folders)), document)
         if known is not document:
             message = f"{document.id} is declared twice, first in {known.file}:{known.line}"
             problems.append(document.problem(Flaw(ErrorCode.DUPLICATE_IDENTITY, message)))
-    return tuple(first.values()), tuple(problems)
+    return tuple(first.values()), tuple(twins.values()), tuple(problems)
 
 
 def _is_git_only(document: Document) -> bool:

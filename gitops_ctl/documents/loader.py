@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
@@ -54,6 +54,13 @@ class LoadLimits:
     tree: TreeLimits = field(default_factory=TreeLimits)
 
 
+class Place(NamedTuple):
+    """One document of a repository: folders of different Syncs may each declare the same identity."""
+
+    file: str
+    id: ObjectId
+
+
 @dataclass(frozen=True, eq=False)
 class Document:
     """One object that Git declares.
@@ -80,6 +87,10 @@ class Document:
     offset: int = 0
     base: str = ""
     nulls: tuple[str, ...] = ()
+
+    @property
+    def place(self) -> Place:
+        return Place(self.file, self.id)
 
     @cached_property
     def digest(self) -> str:

@@ -21,6 +21,7 @@ from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import check_references
 from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.documents.tree import select
+from gitops_ctl.documents.units import SYNC, unit_folders, unit_of
 from gitops_ctl.documents.worktree import WorkFile, bytes_of, control_files, scan
 
 if TYPE_CHECKING:
@@ -112,8 +113,7 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
     shown = [reports[file.path] for file in files.shown]
     hidden = [reports[file.path] for file in files.hidden]
     problems = [*files.problems, *(problem for report in shown for problem in report.problems)]
-    problems.extend(_between(request.root, shown, hidden))
-    problems = _with_set(request, shown, problems)
+    problems = _with_between(request, shown, hidden, problems)
     return CheckReport(
         problems=in_reading_order(in_charts(problems)),
         files=len(shown),
@@ -189,7 +189,30 @@ def _server_only(request: CheckRequest) -> tuple[str, ...]:
     return compile_policies(policies_in(request.policies), params=request.params).server_only
 
 
-def _between(root: Path, shown: Sequence[FileReport], hidden: Sequence[FileReport]) -> list[Problem]:
+def _with_between(
+    request: CheckRequest, shown: Sequence[FileReport], hidden: Sequence[FileReport], found: list[Problem]
+) -> list[Problem]:
+    """With what is wrong between documents; unit by unit where an identity is declared more than once."""
+    names = [node.id for report in shown for node in report.nodes]
+    broken = {problem.object for report in shown for problem in report.problems if problem.object is not None}
+    declared = frozenset(names)
+    units = [shown] if len(declared) == len(names) else _by_unit(request.root, shown)
+    declared |= broken | {node.id for report in hidden for node in report.nodes}
+    for unit in units:
+        found = _with_set(request, unit, [*found, *_between(request.root, unit, declared=declared)])
+    return found
+
+
+def _by_unit(root: Path, shown: Sequence[FileReport]) -> list[Sequence[FileReport]]:
+    syncs = [report for report in shown if any(node.id.group_kind == SYNC for node in report.nodes)]
+    folders = unit_folders(_documents(root, syncs))
+    units: dict[str, list[FileReport]] = {}
+    for report in shown:
+        units.setdefault(unit_of(report.path, folders=folders), []).append(report)
+    return list(units.values())
+
+
+def _between(root: Path, shown: Sequence[FileReport], *, declared: frozenset[ObjectId]) -> list[Problem]:
     """Objects that are declared twice, references and circles."""
     first: dict[ObjectId, tuple[FileReport, int]] = {}
     flaws: list[tuple[FileReport, ObjectId, int, Flaw]] = []
@@ -199,8 +222,6 @@ def _between(root: Path, shown: Sequence[FileReport], hidden: Sequence[FileRepor
             if known != (report, line):
                 message = f"{node.id} is declared twice, first in {known[0].path}:{known[1]}"
                 flaws.append((report, node.id, line, Flaw(ErrorCode.DUPLICATE_IDENTITY, message)))
-    broken = {problem.object for report in shown for problem in report.problems if problem.object is not None}
-    declared = frozenset(first) | broken | {node.id for report in hidden for node in report.nodes}
     nodes = [node for report in shown for node in report.nodes if first[node.id][0] is report]
     for name, flaw in check_references(nodes, declared=declared):
         flaws.append((*_with_line(first[name], name), flaw))

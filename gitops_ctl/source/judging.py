@@ -84,7 +84,8 @@ def _provenance(
 ) -> Provenance:
     root = request.root.commit
     if caches.provenance is None or caches.provenance[:2] != (root, commit):
-        documents = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits).documents
+        whole = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
+        documents = (*whole.documents, *whole.twins)
         found = provenance_of(store, request=request, commit=commit, documents=documents, cache=caches.verdicts)
         caches.provenance = (root, commit, found)
     return caches.provenance[2]

@@ -7,6 +7,7 @@ Rules (forges.md, section 11.3):
   * Runs in a process of its own with bounds (`pullchild`), and asks no cluster for anything.
 """
 
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -152,7 +153,8 @@ class _Check:
         """The documents of a tree, without what the ignore files of the base leave out."""
         entries = [TreeFile(*file) for file in files if not has_ignore_name(file.path)]
         entries += [TreeFile(*file) for file in ignores]
-        return assemble(FileReader(lambda entry: self._store.blob(entry.id), self._load), entries, path="")
+        reader = FileReader(lambda entry: self._store.blob(entry.id), self._load)
+        return assemble(reader, entries, path="", by_unit=True)
 
     def _load(self, entry: TreeFile) -> Loaded:
         size = self._store.size(entry.id)
@@ -172,9 +174,10 @@ class _Check:
         crds = [document for document in base.documents if is_crd(document)]
         checker = Checker(SchemaCatalog(crds=crds))
         same = {(file.path, file.id) for file in base_files}
-        for document in head.documents:
+        twins = {document.place: document for document in base.twins}
+        for document in (*head.documents, *head.twins):
             if (document.file, document.blob) not in same:
-                before = base.by_id.get(document.id)
+                before = twins.get(document.place) or base.by_id.get(document.id)
                 yield from checker.check(document, before=None if before is None else before.tree)
 
     def _control(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Problem]:
@@ -241,6 +244,8 @@ def _between(found: DocumentSet) -> list[Problem]:
 def _touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, ObjectId]]:
     """What the merge adds, changes and removes, by identity."""
     before, after = base.by_id, head.by_id
+    old_twins, new_twins = (Counter((one.id, one.digest) for one in found.twins) for found in (base, head))
+    in_twins = {name for name, _ in (old_twins - new_twins) + (new_twins - old_twins)}
     for name in sorted(before.keys() | after.keys()):
         old, new = before.get(name), after.get(name)
         if old is None:
@@ -249,7 +254,7 @@ def _touched(base: DocumentSet, head: DocumentSet) -> Iterator[tuple[str, Object
             # A broken document removes nothing: its object is held.
             if name not in head.declared:
                 yield "removed", name
-        elif old.tree is not new.tree and old.digest != new.digest:
+        elif name in in_twins or (old.tree is not new.tree and old.digest != new.digest):
             yield "changed", name
 
 

@@ -173,7 +173,7 @@ class _Builder:
             self.held[identity] = Held(identity, ErrorCode.ANNOTATION_INVALID, str(error), document.file, document.line)
             self.faulty = True
             return
-        by = self.provenance.about(document.id)
+        by = self.provenance.about(document.place)
         introduced = _introduced(by)
         self.objects[identity] = Desired(
             id=identity,
@@ -193,7 +193,7 @@ class _Builder:
 
     def _standing(self, document: Document, identity: ObjectId, by: Mapping[str, Introduced]) -> Standing:
         """Who stands behind the fields; a consent that would count for the object of another Sync too counts for neither."""
-        void = self.provenance.void_of(document.id)
+        void = self.provenance.void_of(document.place)
         twin = next((one for one in self.unit.elsewhere if _is_twin(one, document, identity)), None)
         if twin is None:
             return Standing(by, void)
@@ -215,7 +215,7 @@ class _Builder:
             and not has_rules(document.id.group_kind)
             and not before.introduced
             and not before.depends_on
-            and not self.provenance.about(document.id)
+            and not self.provenance.about(document.place)
         )
 
     def hold_cycles(self) -> None:

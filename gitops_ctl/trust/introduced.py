@@ -8,8 +8,7 @@ what the consent is about.  One that fails is listed as void, with the reason; i
 from collections.abc import Iterable
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.loader import Document, Place
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, judge_at
 from gitops_ctl.trust.changes import BlobDocuments, Change
@@ -80,9 +79,9 @@ class _Builder:
     def __init__(
         self, store: ObjectStore, *, judge: Judge, lines: Lines, blobs: BlobDocuments, newest: TrustPolicy | None
     ) -> None:
-        self.fields: dict[tuple[ObjectId, str], Introduced] = {}
-        self.void: dict[tuple[ObjectId, str], str] = {}
-        self.lost: set[tuple[ObjectId, str]] = set()
+        self.fields: dict[tuple[Place, str], Introduced] = {}
+        self.void: dict[tuple[Place, str], str] = {}
+        self.lost: set[tuple[Place, str]] = set()
         self._store = store
         self._judge = judge
         self._lines = lines
@@ -94,14 +93,14 @@ class _Builder:
         for verb, pointer in wanted:
             found = self._introduced(document, verb=verb, pointer=pointer, commit=commit)
             if isinstance(found, str):
-                self.void[(document.id, pointer)] = found
+                self.void[(document.place, pointer)] = found
             else:
-                self.fields[(document.id, pointer)] = found
+                self.fields[(document.place, pointer)] = found
         for verb, pointer in wanted:
-            introduced = self.fields.get((document.id, pointer)) if verb == "consent" else None
+            introduced = self.fields.get((document.place, pointer)) if verb == "consent" else None
             if introduced is not None and (reason := self._why_void(document, pointer, by=introduced)):
-                del self.fields[(document.id, pointer)]
-                self.void[(document.id, pointer)] = reason
+                del self.fields[(document.place, pointer)]
+                self.void[(document.place, pointer)] = reason
 
     def _introduced(self, document: Document, *, verb: str, pointer: str, commit: str) -> Introduced | str:
         """Who introduced the value, or why nobody did."""
@@ -113,7 +112,7 @@ class _Builder:
         change = Change(path, verb, document.gvk.group_kind, document.id, (pointer,), "")
         person = self._judge.introducer(origin, near=line, change=change)
         if not person:
-            self.lost.add((document.id, pointer))
+            self.lost.add((document.place, pointer))
             return f"the signature of {origin}, which introduced it, no longer counts"
         known = self._judge.policies.at(line.first_parent).people.get(person)
         return Introduced(
@@ -149,7 +148,7 @@ class _Builder:
 
     def _author(self, document: Document, field: str) -> str:
         """The introducer of a field, whether it is followed or not."""
-        known = self.fields.get((document.id, field))
+        known = self.fields.get((document.place, field))
         if known is not None:
             return known.person
         found = self._introduced(document, verb="edit", pointer=field, commit=self._lines.tip)

@@ -96,7 +96,7 @@ class Introducers:
         return self._found(self._documents.of(path, entry), name, pointer, path=path, blob=entry.id)
 
     def _before(self, name: ObjectId, pointer: str, *, place: _Place, child: str, parent: str) -> _Place | None:
-        """The document in the parent's tree: in the same file, or in one that differs between the two trees."""
+        """The document in the parent's tree: in the same file, or in one that it left.  A copy is a new document."""
         entry = entry_at(self._store, self._tree(parent), place.path)
         if entry is not None and entry.id == place.blob:
             return place
@@ -108,7 +108,7 @@ class Introducers:
             if change.old is not None and change.path != place.path:
                 documents = self._documents.of(change.path, change.old)
                 found = self._found(documents, name, pointer, path=change.path, blob=change.old.id)
-                if found is not None:
+                if found is not None and all(one.id != name for one in self._documents.of(change.path, change.new)):
                     return found
         return None
 

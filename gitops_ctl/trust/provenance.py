@@ -12,7 +12,8 @@ from pathlib import Path
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.documents.loader import Place
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,36 +41,36 @@ class Provenance:
     """Answers about one revision.  What stood in the tree of the pinned root has no introducer.
 
     Attributes:
-        fields: (object, JSON pointer) of authorising fields, and of what they authorise, to who introduced the value.
-        void: (object, JSON pointer) of values that stand in Git and authorise nothing, to the reason; not in `fields`.
+        fields: (document, JSON pointer) of authorising fields, and of what they authorise, to who introduced the value.
+        void: (document, JSON pointer) of values that stand in Git and authorise nothing, to the reason; not in `fields`.
         lost: those of `void` whose introducer signed with a key, or in a commit, that no longer counts.
     """
 
-    fields: Mapping[tuple[ObjectId, str], Introduced] = field(default_factory=dict)
-    void: Mapping[tuple[ObjectId, str], str] = field(default_factory=dict)
-    lost: frozenset[tuple[ObjectId, str]] = frozenset()
+    fields: Mapping[tuple[Place, str], Introduced] = field(default_factory=dict)
+    void: Mapping[tuple[Place, str], str] = field(default_factory=dict)
+    lost: frozenset[tuple[Place, str]] = frozenset()
 
-    def of(self, identity: ObjectId, pointer: str) -> Introduced | None:
-        """Who introduced the present value at a JSON pointer of an object; None when it authorises nothing."""
-        return self.fields.get((identity, pointer))
+    def of(self, place: Place, pointer: str) -> Introduced | None:
+        """Who introduced the present value at a JSON pointer of a document; None when it authorises nothing."""
+        return self.fields.get((place, pointer))
 
-    def why_void(self, identity: ObjectId, pointer: str) -> str:
+    def why_void(self, place: Place, pointer: str) -> str:
         """Why a value that stands in Git authorises nothing; empty when it does, or when there is none."""
-        return self.void.get((identity, pointer), "")
+        return self.void.get((place, pointer), "")
 
-    def about(self, identity: ObjectId) -> Mapping[str, Introduced]:
-        """Every field of an object whose introducer is known, by pointer."""
-        return self._by_object.get(identity, {})
+    def about(self, place: Place) -> Mapping[str, Introduced]:
+        """Every field of a document whose introducer is known, by pointer."""
+        return self._by_place.get(place, {})
 
-    def void_of(self, identity: ObjectId) -> Mapping[str, str]:
-        """Pointers of an object's values that authorise nothing, with the reasons."""
-        return {pointer: reason for (item, pointer), reason in self.void.items() if item == identity}
+    def void_of(self, place: Place) -> Mapping[str, str]:
+        """Pointers of a document's values that authorise nothing, with the reasons."""
+        return {pointer: reason for (item, pointer), reason in self.void.items() if item == place}
 
     @cached_property
-    def _by_object(self) -> Mapping[ObjectId, Mapping[str, Introduced]]:
-        found: dict[ObjectId, dict[str, Introduced]] = {}
-        for (identity, pointer), introduced in self.fields.items():
-            found.setdefault(identity, {})[pointer] = introduced
+    def _by_place(self) -> Mapping[Place, Mapping[str, Introduced]]:
+        found: dict[Place, dict[str, Introduced]] = {}
+        for (place, pointer), introduced in self.fields.items():
+            found.setdefault(place, {})[pointer] = introduced
         return found
 
 

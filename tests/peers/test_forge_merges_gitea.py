@@ -10,6 +10,7 @@ import pytest
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.documents.loader import Place
 from gitops_ctl.local.gitea import BOT
 from gitops_ctl.source.forge_reviews import Reading
 from gitops_ctl.source.reviewing import Reviewed
@@ -32,6 +33,7 @@ from tests.support.trust_rollouts import rollout
 pytestmark = pytest.mark.peers
 
 A, B, R = "clusters/a.yaml", "clusters/b.yaml", "clusters/r.yaml"
+PLACE = Place(R, ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r"))
 PLAN, APPROVED = rollout(plan={"image": "17.12"}), rollout(plan={"image": "17.12"}, approval={"planHash": "x"})
 
 
@@ -135,7 +137,7 @@ async def test_the_author_of_the_plan_does_not_approve_it_by_a_review(forge: OnF
     accepted = await forge.judge()
     assert accepted.judged.verdict.accepted == merge
     answers = forge.answers(accepted)
-    approval = answers.of(ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r"), "/spec/approval")
+    approval = answers.of(PLACE, "/spec/approval")
     assert approval is not None
     assert (approval.person, approval.judged) == (APPROVER, (AUTHOR, APPROVER))
 
@@ -259,7 +261,7 @@ async def test_a_proposal_merged_by_a_persons_signed_merge_is_that_persons(forge
     forge.push()
     found = await forge.judge()
     assert (found.judged.verdict.accepted, found.readings) == (merge, ())
-    approval = forge.answers(found).of(ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r"), "/spec/approval")
+    approval = forge.answers(found).of(PLACE, "/spec/approval")
     assert approval is not None
     assert approval.person == APPROVER
 

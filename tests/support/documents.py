@@ -33,3 +33,10 @@ def config_map(name: str = "a", *, namespace: str = "team-a", data: str = "{}") 
 def codes(problems: tuple[Problem, ...] | list[Problem]) -> list[ErrorCode]:
     """The codes in order."""
     return [problem.code for problem in problems]
+
+
+def syncs(*paths: str) -> str:
+    """YAML of a Sync for each folder."""
+    spec = "{sourceRef: {name: network}, serviceAccountName: applier, path: %s}"
+    head = "---\napiVersion: gitops-ctl.dev/v1alpha1\nkind: Sync\nmetadata: {name: s%d, namespace: team}\nspec: "
+    return "".join(f"{head % number}{spec % path}\n" for number, path in enumerate(paths))

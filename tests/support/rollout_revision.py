@@ -50,11 +50,11 @@ class RolloutInGit:
         [document] = load(self.data, file=FILE).documents
         commit = f"{self._commits:040x}"
         fields = {
-            (document.id, pointer): Introduced(commit, person, verb, f"gitops-ctl:{person}", WHEN, WHEN, (person,))
+            (document.place, pointer): Introduced(commit, person, verb, f"gitops-ctl:{person}", WHEN, WHEN, (person,))
             for pointer, (verb, person) in self.who.items()
             if pointer not in self.lost
         }
-        lost = frozenset((document.id, pointer) for pointer in self.lost)
+        lost = frozenset((document.place, pointer) for pointer in self.lost)
         void = dict.fromkeys(lost, "the key of its introducer is revoked")
         self.revisions.publish(
             AcceptedRevision(

@@ -97,9 +97,9 @@ class Git:
         def by(commit: str, verb: str) -> Introduced:
             return Introduced(commit, "network-author", verb, "network-author", moment, moment)
 
-        fields = {(document.id, f"/spec/cni/operation/{name}"): by("d" * 40, "control") for name in self.steering}
+        fields = {(document.place, f"/spec/cni/operation/{name}"): by("d" * 40, "control") for name in self.steering}
         if self.annotated:
-            fields[document.id, CONSENT] = by(self.consent, "consent")
+            fields[document.place, CONSENT] = by(self.consent, "consent")
         return AcceptedRevision(
             source=NamespacedName(NAMESPACE, SOURCE),
             uid="source",

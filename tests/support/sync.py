@@ -7,7 +7,7 @@ from typing import Any
 
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.documents.collection import DocumentSet
-from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.documents.loader import Document, Place, load
 from gitops_ctl.sync.desired import UnitSpec, desired_state
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId, View
 from gitops_ctl.trust.provenance import Introduced, Provenance
@@ -71,11 +71,14 @@ def entry(found: Desired, **changes: Any) -> Entry:
     return replace(held, **changes)
 
 
-def consent_by(person: str, identity: ObjectId, annotation: str, *, commit: str = "c" * 40) -> Provenance:
+def consent_by(
+    person: str, identity: ObjectId, annotation: str, *, file: str = "site.yaml", commit: str = "c" * 40
+) -> Provenance:
     """Provenance in which a person introduced the present value of a consent annotation."""
     now = datetime(2026, 11, 30, 8, tzinfo=UTC)
     pointer = f"/metadata/annotations/{annotation.replace('/', '~1')}"
-    return Provenance(fields={(identity, pointer): Introduced(commit, person, "consent", person, now, now)})
+    place = Place(file, identity)
+    return Provenance(fields={(place, pointer): Introduced(commit, person, "consent", person, now, now)})
 
 
 def only(found: Iterable[Document]) -> Document:

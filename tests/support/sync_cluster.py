@@ -155,12 +155,21 @@ class Bench:
             commit=commit,
             tree=self.repo.git("rev-parse", f"{commit}^{{tree}}"),
             store_path=self.repo.git_dir,
-            provenance=Provenance(fields=dict(self.consents), void=dict(self.void)),
+            provenance=Provenance(),
             generation=1,
             trusted=True,
             effects_allowed=True,
         )
+        if self.consents or self.void:
+            revision = replace(revision, provenance=self._provenance(revision))
         self.revisions.publish(replace(revision, **changes))
+
+    def _provenance(self, revision: AcceptedRevision) -> Provenance:
+        places = {document.id: document.place for document in Loader()(revision, "").documents}
+        return Provenance(
+            {(places[name], pointer): by for (name, pointer), by in self.consents.items() if name in places},
+            {(places[name], pointer): why for (name, pointer), why in self.void.items() if name in places},
+        )
 
     def consent(self, identity: ObjectId, annotation: str, *, person: str = "change-approver") -> None:
         """From the next push on a person stands behind a consent annotation."""

@@ -83,7 +83,7 @@ def block_of(found: Declared, member: str) -> Block:
     pointer = f"/spec/{member}"
     return Block(
         declared=object_at(document.tree, "spec", member),
-        introduced=revision.provenance.of(document.id, pointer),
-        why=revision.provenance.why_void(document.id, pointer),
-        revoked=(document.id, pointer) in revision.provenance.lost,
+        introduced=revision.provenance.of(document.place, pointer),
+        why=revision.provenance.why_void(document.place, pointer),
+        revoked=(document.place, pointer) in revision.provenance.lost,
     )

@@ -96,7 +96,7 @@ async def test_a_consent_by_somebody_without_the_verb_introduces_nothing(bench: 
 
 async def test_a_void_consent_introduces_nothing_and_says_why(bench: Bench) -> None:
     [document] = bench.git.documents().documents
-    bench.publish(provenance=Provenance(void={(document.id, CONSENT): "the key of network-author is revoked"}))
+    bench.publish(provenance=Provenance(void={(document.place, CONSENT): "the key of network-author is revoked"}))
     found = await bench.reader.of(await bench.live())
     assert found.introduced is None
     assert found.why_void == "the key of network-author is revoked"

@@ -71,7 +71,7 @@ class Bench:
     def publish(self) -> None:
         documents = self.documents().documents
         introduced = Introduced("a" * 40, "network-author", "consent", "network-author", BEGIN, BEGIN)
-        provenance = Provenance({(document.id, CONSENT): introduced for document in documents})
+        provenance = Provenance({(document.place, CONSENT): introduced for document in documents})
         self.revisions.publish(replace(Git("replaced").revision(), provenance=provenance))
 
     def phases(self) -> dict[str, str]:

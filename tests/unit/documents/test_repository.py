@@ -16,7 +16,7 @@ from gitops_ctl.documents.checkcache import CheckCache
 from gitops_ctl.documents.collection import load_directory
 from gitops_ctl.documents.repository import Accepted, CheckRequest, check_repository
 from gitops_ctl.documents.schema import SchemaCatalog
-from tests.support.documents import codes, config_map
+from tests.support.documents import codes, config_map, syncs
 
 
 class Checkout:
@@ -215,3 +215,15 @@ def test_a_file_full_of_findings_is_read_again_once(tmp_path):
     report = check_repository(CheckRequest(root=tmp_path))
     assert {problem.code for problem in report.problems} == {ErrorCode.DEPENDENCY_CYCLE}
     assert [problem.line for problem in report.problems] == [3 + 4 * place for place in range(many)]
+
+
+@pytest.mark.parametrize(
+    ("paths", "twice"),
+    [(("c/north", "c/south"), False), (("c/north",), False), (("c/north", "c/south", "c"), True), (("''",), True)],
+)
+def test_folders_of_different_syncs_may_each_declare_an_identity(checkout, paths, twice):
+    checkout.write("syncs.yaml", syncs(*paths))
+    checkout.write("c/north/a.yaml", config_map("a"))
+    checkout.write("c/south/a.yaml", config_map("a"))
+    found = [(problem.code, problem.file) for problem in checkout.check().problems]
+    assert found == [(ErrorCode.DUPLICATE_IDENTITY, "c/south/a.yaml")] * twice

@@ -28,9 +28,9 @@ def declared(**provenance: Any) -> Declared:
     """The document of the accepted revision; `provenance` is by pointer."""
     loaded = load(yaml.safe_dump(TREE).encode(), file="rollouts/spring.yaml")
     (document,) = loaded.documents
-    fields = {(document.id, pointer): who for pointer, who in provenance.get("fields", {}).items()}
-    void = {(document.id, pointer): why for pointer, why in provenance.get("void", {}).items()}
-    lost = frozenset((document.id, pointer) for pointer in provenance.get("lost", ()))
+    fields = {(document.place, pointer): who for pointer, who in provenance.get("fields", {}).items()}
+    void = {(document.place, pointer): why for pointer, why in provenance.get("void", {}).items()}
+    lost = frozenset((document.place, pointer) for pointer in provenance.get("lost", ()))
     revision = AcceptedRevision(
         source=NamespacedName("flux", "network"),
         uid="source-uid",

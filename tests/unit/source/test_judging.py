@@ -5,17 +5,15 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.index import DocumentCache
+from gitops_ctl.documents.loader import Place
 from gitops_ctl.git.tree import TreeLimits
 from gitops_ctl.source.judging import Judged, SourceCaches, judge
 from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache
-from gitops_ctl.trust.kindverbs import CONFIRM_SWITCH, TALOS_CLUSTER
+from gitops_ctl.trust.kindverbs import CONFIRM_SWITCH
 from tests.support.trust import POLICY_PATH, URL, Story, Team
 from tests.unit.trust.test_forge_reviews import Forged, forged
-from tests.unit.trust.test_void_consents import FILE, ROLES, cluster
-
-CLUSTER = ObjectId(TALOS_CLUSTER.group, TALOS_CLUSTER.kind, "demo", "one")
+from tests.unit.trust.test_void_consents import CLUSTER, FILE, ROLES, cluster
 
 
 @pytest.fixture(scope="session")
@@ -98,3 +96,26 @@ def test_under_a_root_that_the_copy_does_not_have_the_verdict_is_told_and_nothin
     assert found.verdict.accepted == before.verdict.accepted
     assert not found.verdict.effects_allowed
     assert found.provenance.fields == {}
+
+
+def test_documents_of_one_identity_in_two_folders_each_have_their_own_consent(
+    tmp_path: Path, team: Team, caches: SourceCaches
+) -> None:
+    first, second = Place("clusters/a/x.yaml", CLUSTER.id), Place("clusters/b/x.yaml", CLUSTER.id)
+    files = {first.file: cluster("enabled"), second.file: cluster("enabled")}
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES), files=files)
+    agreed = story.repo.commit({second.file: cluster("replaced", "replaced")}, signer=team["bob"])
+    found = judged(story, caches).provenance
+    assert found.about(first).keys().isdisjoint([CONFIRM_SWITCH])
+    assert found.about(second)[CONFIRM_SWITCH].commit == agreed
+
+
+def test_the_copy_of_a_consent_is_introduced_by_the_commit_that_copies_it(
+    tmp_path: Path, team: Team, caches: SourceCaches
+) -> None:
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES), files={FILE: cluster("enabled")})
+    text, copy = cluster("replaced", "replaced"), Place("clusters/z/x.yaml", CLUSTER.id)
+    agreed = story.repo.commit({FILE: text}, signer=team["bob"])
+    copied = story.repo.commit({FILE: f"{text}\n", copy.file: text}, signer=team["bob"])
+    found = judged(story, caches).provenance
+    assert (found.about(CLUSTER)[CONFIRM_SWITCH].commit, found.about(copy)[CONFIRM_SWITCH].commit) == (agreed, copied)

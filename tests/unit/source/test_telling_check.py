@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.source.pullcheck import check_pull
 from gitops_ctl.source.pullreport import PullReport
+from tests.support.documents import syncs
 from tests.support.git_keys import SshKey
 from tests.support.telling import MACHINE, Bench
 from tests.support.trust import POLICY_PATH, config_map
@@ -277,3 +278,11 @@ def test_a_history_from_nowhere_is_refused_and_never_trusted(bench: Bench) -> No
     report = check_pull(bench.order(unrelated_history(bench)))
     assert not report.trusted
     assert report.refused_count or report.errors
+
+
+def test_a_change_in_the_folder_of_a_second_cluster_is_told_and_is_no_duplicate(bench: Bench) -> None:
+    bench.accept({"clusters/syncs.yaml": syncs("clusters/south")})
+    added = bench.head({"clusters/south/a.yaml": config_map("a", v="2")}, signer=bench.team["ann"])
+    report = check_pull(bench.order(added))
+    assert report.findings == ()
+    assert [(each.action, each.object.rpartition("/")[2]) for each in report.touched] == [("changed", "a")]

@@ -157,7 +157,7 @@ CONFIRM_AT = f"/metadata/annotations/{CONFIRM.replace('/', '~1')}"
 
 def consented_in(namespace: str, *elsewhere: Elsewhere, file: str = "clusters/north.yaml") -> Standing:
     text = CLUSTER % (f", namespace: {namespace}" if namespace else "")
-    provenance = consent_by("ann", ObjectId("ichor.maesh.dev", "TalosCluster", namespace, "north"), CONFIRM)
+    provenance = consent_by("ann", ObjectId("ichor.maesh.dev", "TalosCluster", namespace, "north"), CONFIRM, file=file)
     unit = UnitSpec(OWNER, target_namespace="lab", elsewhere=elsewhere)
     return desired(text, unit=unit, provenance=provenance, file=file).standing
 

@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.index import load_set
+from gitops_ctl.documents.loader import Place
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, RefusedCommit
 from gitops_ctl.trust.introduced import provenance_of
@@ -20,7 +21,7 @@ FILE = "clusters/r.yaml"
 PLAN = rollout(plan={"a": 1})
 APPROVED = rollout(plan={"a": 1}, approval={"hash": "x"})
 NUMBERS = {"ann": 1, "bob": 2, "cid": 3, "eve": 4, "bob-two": 5}
-OBJECT = ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r")
+OBJECT = Place(FILE, ObjectId(ROLLOUT.group, ROLLOUT.kind, "demo", "r"))
 RULES = (
     *DEFAULT_RULES,
     {"paths": ["clusters/**"], "verbs": ["plan", "control"], "roles": ["author"]},

@@ -6,6 +6,7 @@ import pytest
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.index import load_set
+from gitops_ctl.documents.loader import Place
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.introduced import last_change, provenance_of
@@ -15,6 +16,7 @@ from tests.support.trust_rollouts import rollout
 
 ROLLOUT = ObjectId("ops.cisco.vk", "IOSXESoftwareRollout", "demo", "r")
 MAP = ObjectId("", "ConfigMap", "demo", "a")
+IN_FILE = Place("clusters/r.yaml", ROLLOUT)
 RECREATE = "/metadata/annotations/gitops-ctl.dev~1recreate"
 RULES = (
     *DEFAULT_RULES,
@@ -60,7 +62,7 @@ def touched(story: Story, name: ObjectId) -> str | None:
 def test_the_introducer_of_a_field_is_the_person_judged_for_its_present_value(told: Story, team: Team) -> None:
     told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1})}, signer=team["ann"])
     approved = told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
-    found = provenance(told).of(ROLLOUT, "/spec/approval")
+    found = provenance(told).of(IN_FILE, "/spec/approval")
     assert found is not None
     assert (found.commit, found.person, found.verb, found.kubernetes_user) == (
         approved,
@@ -77,7 +79,7 @@ def test_moving_a_document_introduces_none_of_its_fields_anew(told: Story, team:
     approved = told.repo.commit({"clusters/r.yaml": text}, signer=team["bob"])
     told.repo.commit({"clusters/moved.yaml": text}, delete=["clusters/r.yaml"], signer=team["ann"])
     answers = provenance(told)
-    found = answers.of(ROLLOUT, "/spec/approval")
+    found = answers.of(Place("clusters/moved.yaml", ROLLOUT), "/spec/approval")
     assert found is not None
     assert found.commit == approved
     assert touched(told, ROLLOUT) == approved
@@ -88,7 +90,7 @@ def test_a_value_that_was_changed_and_brought_back_is_introduced_anew(told: Stor
     for value in (1, 2):
         told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": value})}, signer=team["bob"])
     last = told.repo.commit({"clusters/r.yaml": rollout(plan={"a": 1}, approval={"x": 1})}, signer=team["bob"])
-    found = provenance(told).of(ROLLOUT, "/spec/approval")
+    found = provenance(told).of(IN_FILE, "/spec/approval")
     assert found is not None
     assert found.commit == last
 
@@ -101,7 +103,7 @@ def test_an_introducer_is_found_through_the_merge_that_brought_it_in(told: Story
     told.repo.commit({"clusters/other.yaml": config_map("other")}, signer=team["ann"])
     told.repo.merge("side", signer=team["adm"])
     answers = provenance(told)
-    found = answers.of(ROLLOUT, "/spec/approval")
+    found = answers.of(IN_FILE, "/spec/approval")
     assert found is not None
     assert (found.commit, found.person) == (approved, "bob")
     assert touched(told, ROLLOUT) == approved
@@ -112,7 +114,7 @@ def test_what_stands_in_the_tree_of_the_root_has_no_introducer(tmp_path: Path, t
     story = Story.begin(tmp_path / "rooted", team.policy(rules=RULES), files={"clusters/r.yaml": text})
     story.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
     answers = provenance(story)
-    assert answers.of(ROLLOUT, "/spec/approval") is None
+    assert answers.of(IN_FILE, "/spec/approval") is None
     assert touched(story, ROLLOUT) is None
 
 
@@ -156,7 +158,7 @@ def test_a_consent_annotation_has_an_introducer(told: Story, team: Team) -> None
     told.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
     marked = config_map("a").replace('"name": "a"', '"name": "a", "annotations": {"gitops-ctl.dev/recreate": "uid-1"}')
     consent = told.repo.commit({"clusters/a.yaml": marked}, signer=team["bob"])
-    found = provenance(told).of(MAP, RECREATE)
+    found = provenance(told).of(Place("clusters/a.yaml", MAP), RECREATE)
     assert found is not None
     assert (found.commit, found.person, found.verb) == (consent, "bob", "consent")
 

@@ -9,6 +9,7 @@ import pytest
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.index import load_set
+from gitops_ctl.documents.loader import Place
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.introduced import provenance_of
@@ -17,7 +18,7 @@ from gitops_ctl.trust.provenance import Provenance
 from tests.support.trust import DEFAULT_RULES, NOW, POLICY_PATH, URL, Story, Team, person
 
 FILE = "clusters/one.yaml"
-CLUSTER = ObjectId(TALOS_CLUSTER.group, TALOS_CLUSTER.kind, "demo", "one")
+CLUSTER = Place(FILE, ObjectId(TALOS_CLUSTER.group, TALOS_CLUSTER.kind, "demo", "one"))
 MODE = "/spec/cni/kubeProxy"
 ROLES = {"author": ["ann", "bob"], "approver": ["ann", "bob"], "admin": ["adm"]}
 DISTINCT = tuple(
