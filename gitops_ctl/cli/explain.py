@@ -4,12 +4,11 @@ The cluster says which Sync owns the object, whether it is held or drifted, and 
 holds that revision says the file, the commit that gave the document its content, who signed it and by which rule.
 """
 
-from dataclasses import dataclass
 from pathlib import Path
 
 import click
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, POLICY_PATH
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
@@ -20,28 +19,19 @@ from gitops_ctl.cli.topology.explain import node, queue
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.errors import GitopsError, NotFound, Refused
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
+from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, int_at, object_at, objects_at, text_at
 from gitops_ctl.documents.index import DocumentCache, load_set
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.trust.chain import VerdictCache
-from gitops_ctl.trust.declared import declared
+from gitops_ctl.trust.declared import declared, owner_of
 from gitops_ctl.trust.introduced import last_change
 from gitops_ctl.trust.report import to_json
 from gitops_ctl.trust.survey import survey
 
 _OBJECT = "object"
-
-
-@dataclass(frozen=True, slots=True)
-class Owner:
-    """The Sync behind a mark: `<cluster>/<namespace>/<source>/<sync>`."""
-
-    namespace: str
-    source: str
-    sync: str
 
 
 class _Explanations(click.Group):
@@ -124,16 +114,16 @@ async def _facts(target: Target, *, wanted: ObjectId) -> dict[str, JsonValue]:
         live = await _live(client, wanted)
         if wanted.group_kind == OPERATION:
             return {"object": str(wanted), "live": "present", **operation_facts(live)} if live else _gone(wanted)
-        owner = owner_of(live, wanted)
+        sync = await _sync_of(client, live, wanted=wanted, namespace=target.namespace)
         facts: dict[str, JsonValue] = {"object": str(wanted), "live": "present" if live else "absent"}
-        if owner is None:
+        if not sync:
             return facts | {"owner": "no Sync of gitops-ctl" if live else "unknown: there is no live object"}
-        sync = await client.find(SYNC.path(owner.namespace, owner.sync)) or EMPTY
-        source = await client.find(GIT_SOURCE.path(owner.namespace, owner.source)) or EMPTY
+        owner, followed = NamespacedName.of(sync), text_at(sync, "spec", "sourceRef", "name")
+        source = await client.find(GIT_SOURCE.path(owner.namespace, followed)) or EMPTY
     ready = condition_of(object_at(sync, "status"), "Ready") or EMPTY
     facts |= {
-        "owner": f"Sync/{owner.namespace}/{owner.sync}",
-        "source": f"GitSource/{owner.namespace}/{owner.source}",
+        "owner": f"Sync/{owner}",
+        "source": f"GitSource/{owner.namespace}/{followed}",
         "url": text_at(source, "spec", "url"),
         "path": text_at(sync, "spec", "path") or "(root)",
         "targetNamespace": text_at(sync, "spec", "targetNamespace"),
@@ -154,13 +144,19 @@ async def _live(client: KubeClient, wanted: ObjectId) -> JsonObject:
     return await client.find(resource.path(wanted.namespace, wanted.name)) or EMPTY
 
 
-def owner_of(live: JsonObject, wanted: ObjectId) -> Owner | None:
-    """The Sync that the mark names; a mark that names another object than the one it sits on is ignored."""
-    mark = text_at(live, "metadata", "annotations", ANNOTATION_OWNER_ID)
-    owner, _, identity = mark.partition(":")
-    expected = f"{wanted.group}/{wanted.kind}:{wanted.namespace}/{wanted.name}"
-    parts = owner.split("/")
-    return Owner(*parts[1:]) if identity == expected and len(parts) == 4 else None
+async def _sync_of(client: KubeClient, live: JsonObject, *, wanted: ObjectId, namespace: str) -> JsonObject:
+    """The Sync that the mark names; for an object that was never applied or is missing, one whose status speaks of it."""
+    if owner := owner_of(live):
+        return await client.find(SYNC.path(owner.namespace, owner.sync)) or EMPTY
+    try:
+        syncs = (await client.list_all(SYNC.path(namespace))).items
+    except (BlockedError, NotFound):
+        return EMPTY  # whoever may read the object need not be allowed to list Syncs
+    for sync in syncs:
+        told = (*objects_at(sync, "status", "held"), *objects_at(sync, "status", "drift"))
+        if any(text_at(entry, "object") == str(wanted) for entry in told):
+            return sync
+    return EMPTY
 
 
 def last_apply(live: JsonObject) -> str:

@@ -109,7 +109,7 @@ def _write_details(item: JsonObject) -> None:
 
 def _write_rest(count: int) -> None:
     if count > 0:
-        click.echo(f"  and {count} more; `gitops-ctl explain` says why one of them waits")
+        click.echo(f"  and {count} more; `gitops-ctl diff` in a checkout lists all")
 
 
 def _texts(tree: JsonObject, name: str) -> tuple[str, ...]:

@@ -142,6 +142,15 @@ async def test_explain_says_the_same_reason_as_the_status_of_a_held_object(world
     assert facts["place"] == "site/a.yaml:7"
 
 
+async def test_explain_says_why_an_object_was_never_made(world: Product, desk: Desk) -> None:
+    world.push({"site/a.yaml": config_map("a").replace('"1"', "1")})
+    await world.until_reason("ObjectsHeld", sync="site")
+    (held,) = (await world.sync_status("site"))["held"]
+    facts = (await desk("explain", held["object"], "-o", "json")).json
+    assert (facts["live"], facts["owner"]) == ("absent", f"Sync/{world.namespace}/site")
+    assert facts["held"] == f"{held['reason']}: {held['message']}"
+
+
 async def test_explain_says_drift_and_who_made_it(world: Product, desk: Desk) -> None:
     await world.sync(drift="Report")
     await world.set_config_map("base", "by hand")

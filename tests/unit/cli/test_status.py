@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.cli import main
-from gitops_ctl.cli.explain import Owner, _state, last_apply, owner_of
+from gitops_ctl.cli.explain import _state, last_apply
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, parse_named
 from gitops_ctl.cli.output import Format
 from gitops_ctl.cli.status import _write, summary_of
@@ -15,7 +15,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.trust.declared import declared
+from gitops_ctl.trust.declared import Owner, declared, owner_of
 from tests.support.sync import documents
 
 READY: JsonObject = {
@@ -68,7 +68,7 @@ def test_the_text_for_people(capsys: pytest.CaptureFixture[str]) -> None:
         "\n"
         "Sync/team/site: 60 held\n"
         "  ConfigMap/lab/a (a.yaml:3): FieldConflict: would take .data\n"
-        "  and 59 more; `gitops-ctl explain` says why one of them waits\n"
+        "  and 59 more; `gitops-ctl diff` in a checkout lists all\n"
         "\n"
         "Sync/team/site: 1 drifted\n"
         "  ConfigMap/lab/b: Changed by kubectl /data/x, /data/y\n"
@@ -112,13 +112,17 @@ NAME = ObjectId("", "ConfigMap", "lab", "a")
 
 
 def marked(mark: str) -> JsonObject:
-    return {"metadata": {"annotations": {"gitops-ctl.dev/owner-id": mark}}}
+    return {
+        "apiVersion": "v1",
+        "kind": "ConfigMap",
+        "metadata": {"namespace": "lab", "name": "a", "annotations": {"gitops-ctl.dev/owner-id": mark}},
+    }
 
 
 @pytest.mark.parametrize(
     ("mark", "owner"),
     [
-        ("uid/team/network/site:/ConfigMap:lab/a", Owner("team", "network", "site")),
+        ("uid/team/network/site:/ConfigMap:lab/a", Owner("uid", "team", "network", "site")),
         ("uid/team/network/site:/ConfigMap:lab/b", None),
         ("team/network/site:/ConfigMap:lab/a", None),
         ("", None),
@@ -126,7 +130,7 @@ def marked(mark: str) -> JsonObject:
     ids=["ours", "of-another-object", "too-short", "none"],
 )
 def test_the_owner_is_read_from_a_mark_that_names_the_object_itself(mark: str, owner: Owner | None) -> None:
-    assert owner_of(marked(mark), NAME) == owner
+    assert owner_of(marked(mark)) == owner
 
 
 def test_the_last_apply_is_ours() -> None:
