@@ -5,6 +5,7 @@ or newer, and a given CA stands in place of the roots of the system; the decoded
 one deadline.  No text of this module carries a token, a key or a word of the answer.
 """
 
+import asyncio
 import os
 import ssl
 import tempfile
@@ -18,11 +19,13 @@ import httpx2
 
 from gitops_ctl import __version__
 from gitops_ctl.core.errors import caused_by
-from gitops_ctl.scheduling.snapshot import LARGEST
+from gitops_ctl.scheduling.snapshot import LARGEST, decode
 from gitops_ctl.scheduling.source_status import Failed
 
 _DISTINCT: Final = 16
 """Characters from which on a token is not part of an answer by chance."""
+_DISTINCT_WHOLE: Final = 8
+"""Characters from which on it is not a whole name or value by chance; a shorter one may be a rack or a revision such as `42`."""
 _ANY_DEFLATED: Final = zlib.MAX_WBITS | 32
 """gzip or zlib, as the data itself says."""
 _DECODED: Final = {"": False, "identity": False, "gzip": True, "x-gzip": True, "deflate": True}
@@ -61,9 +64,27 @@ async def get(inquiry: Inquiry) -> bytes | Failed:
         body = await _exchange(inquiry)
     except _FailedError as error:
         return Failed("WebhookReadFailed", str(error))
-    if len(inquiry.token) >= _DISTINCT and inquiry.token.encode() in body:
+    if inquiry.token != "" and await asyncio.to_thread(_repeats, body, inquiry.token):
         return Failed("WebhookReadFailed", "the answer repeats the token, which would show in labels or in the status")
     return body
+
+
+def _repeats(body: bytes, token: str) -> bool:
+    """Whether the answer holds the token, as it is sent or as it is read: escapes and encodings hide it from a look at the bytes."""
+    part = token if len(token) >= _DISTINCT else f"Bearer {token}"
+    if part.encode() in body:
+        return True
+    return any(part in text or (text == token and len(token) >= _DISTINCT_WHOLE) for text in _texts(body))
+
+
+def _texts(body: bytes) -> Iterator[str]:
+    """All that labels, a status or its messages can show of an answer; nothing of one that cannot be decoded."""
+    snapshot = decode(body).snapshot
+    if snapshot is None:
+        return
+    yield snapshot.revision
+    for node, labels in (snapshot.nodes or {}).items():
+        yield from (node, *labels, *labels.values())
 
 
 async def _exchange(inquiry: Inquiry) -> bytes:

@@ -227,3 +227,43 @@ async def test_a_port_that_no_socket_has_is_refused_by_the_rules_and_a_failure_h
 
 async def test_a_bundle_may_name_its_authorities_in_any_script(service, authority):
     assert await ask(service, authority, ca=f"# Főtanúsítvány\n{authority.pem}".encode()) == TEXT
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        '{"revision": "for %s"}',
+        '{"nodes": {"%s": {}}}',
+        '{"nodes": {"a": {"%s": "x"}}}',
+        '{"nodes": {"a": {"k": "%s"}}}',
+    ],
+    ids=["revision", "node", "key", "value"],
+)
+@pytest.mark.parametrize(
+    ("written", "encoding"),
+    [
+        ("only/for-tests-4c1d=", "utf-8"),
+        (r"only\/for-tests-4c1d=", "utf-8"),
+        (r"only/for-tests-4c1d\u003d", "utf-8"),
+        ("only/for-tests-4c1d=", "utf-16"),
+    ],
+)
+async def test_an_answer_that_repeats_the_token_is_refused_however_it_is_written(
+    text, written, encoding, service, authority
+):
+    service.next = answer((text % written).encode(encoding))
+    assert "repeats the token" in await detail(service, authority, token="only/for-tests-4c1d=")
+
+
+@pytest.mark.parametrize(
+    ("token", "revision", "is_refused"),
+    [
+        ("for-test", "for-test", True),
+        ("42", "asked with Bearer 42", True),
+        ("for-test", "for-tests", False),
+        ("42", "42", False),
+    ],
+)
+async def test_a_short_token_is_refused_where_it_is_no_chance(token, revision, is_refused, service, authority):
+    service.next = answer(f"revision: {revision}\n")
+    assert isinstance(await ask(service, authority, token=token), Failed) == is_refused
