@@ -12,6 +12,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import pointer_of, steps_of
 from gitops_ctl.documents.problem import Problem, in_reading_order
+from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.documents.yamltree import TreeLimits, compose
 from gitops_ctl.scheduling.names import SOURCE_KIND, WORKER_GROUP
 from gitops_ctl.scheduling.options import Options
@@ -33,6 +34,7 @@ class _Use(NamedTuple):
     name: str
     key: str
     source: TopologySource
+    document: Document
 
 
 def snapshot_problems(
@@ -42,7 +44,7 @@ def snapshot_problems(
     default_namespace: str = "",
     nodes: Mapping[str, Labels] | None = None,
 ) -> tuple[Problem, ...]:
-    """Everything wrong with the snapshots of a document set; each problem holds its ConfigMap.
+    """Everything wrong with the snapshots of a document set; each problem holds its ConfigMap, a missing key the source too.
 
     A ConfigMap is a snapshot when a sound TopologySource of the same set refers to it; of several sources, for each.
     `default_namespace` is that of ConfigMaps that name none.  With the labels of all Nodes, rules 8 and 14 are asked too.
@@ -71,6 +73,7 @@ def _uses(documents: tuple[Document, ...], options: Options) -> Iterator[_Use]:
                 text_at(reference, "name"),
                 text_at(arm, "key"),
                 TopologySource.of(document.tree),
+                document,
             )
 
 
@@ -93,10 +96,12 @@ class _Judge(NamedTuple):
 
 
 def _judged(document: Document, use: _Use, judge: _Judge) -> Iterator[Problem]:
+    text = _text(document.tree, use.key)
     if use.key in object_at(document.tree, "binaryData"):
         message = f"source {use.source.name} reads its snapshot from data, never from binaryData"
         yield _problem(document, message, document.where(pointer_of(("binaryData", use.key))), "binaryData", use.key)
-    text = _text(document.tree, use.key)
+    elif text is None:
+        yield from _missing_key(document, use)
     if text is None:
         return
     block = _Block.of(document, pointer_of(("data", use.key)))
@@ -107,6 +112,14 @@ def _judged(document: Document, use: _Use, judge: _Judge) -> Iterator[Problem]:
     for problem in judge.problems(text, use.source):
         message = f"snapshot of source {use.source.name}, rule {problem.rule}: {block.said(problem)}"
         yield _problem(document, message, block.place(problem.place), "data", use.key)
+
+
+def _missing_key(document: Document, use: _Use) -> Iterator[Problem]:
+    """Either of the two may be the one that was changed, and applied alone it would leave the source without a snapshot."""
+    message = f"source {use.source.name} reads the key {use.key}, and ConfigMap {use.name} has no text under it"
+    hint = "give spec.configMap.key of the source and the key in data of the ConfigMap the same name"
+    yield document.problem(Flaw(ErrorCode.RULE, message, "/data", hint=hint))
+    yield use.document.problem(Flaw(ErrorCode.RULE, message, "/spec/configMap/key", hint=hint))
 
 
 def _text(tree: JsonObject, key: str) -> str | None:

@@ -181,6 +181,14 @@ def test_a_snapshot_with_an_error_is_named_at_its_line(tmp_path, capsys):
     assert "snapshot.yaml:" in told
 
 
+def test_a_wrong_key_passes_neither_the_plan_nor_the_check(tmp_path, capsys):
+    committed()
+    Path("hall.yaml").write_text(Path("hall.yaml").read_text().replace("snapshot.yaml", "racks.yaml"))
+    assert "reads the key racks.yaml" in refused(*given(tmp_path), capsys=capsys)
+    assert run(["check"]) == 1
+    assert "reads the key racks.yaml" in "".join(capsys.readouterr())
+
+
 def test_a_file_that_is_no_yaml_hides_nothing(tmp_path, capsys):
     committed()
     Path("broken.yaml").write_text("a: [")

@@ -126,3 +126,15 @@ def test_missing_nodes_depend_on_the_options():
     text = HEAD + "  snapshot.yaml: |\n    apiVersion: topology.gpustack.ai/v1alpha1\n    revision: r\n"
     assert places(text) == [(6, 5)]
     assert places(text, options=Options.reference()) == []
+
+
+@pytest.mark.parametrize(
+    "text", [HEAD + GOOD.replace("snapshot.yaml", "snapshot.yml"), HEAD.removesuffix("data:\n")], ids=["other", "none"]
+)
+def test_a_key_that_the_config_map_lacks_holds_both_it_and_the_source(text):
+    found = problems(text)
+    assert [(problem.object.kind, problem.pointer) for problem in found] == [
+        ("TopologySource", "/spec/configMap/key"),
+        ("ConfigMap", "/data"),
+    ]
+    assert all(problem.is_error and "reads the key snapshot.yaml" in problem.message for problem in found)
