@@ -5,7 +5,7 @@ and 13.3).  Sources are judged by the planner of the controller; of a webhook no
 """
 
 import enum
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Final
@@ -14,7 +14,6 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.scheduling.flavor import MARK as FLAVOR_MARK
-from gitops_ctl.scheduling.names import TOPOLOGY
 from gitops_ctl.scheduling.nodefeature import node_of
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.scheduling.preview import Fate, Inventory, Preview, preview, projected
@@ -139,7 +138,8 @@ def forecast(live: Live, proposed: Proposed, *, now: datetime, options: Options)
     labels = {name: labels_of(tree) for name, tree in live.nodes.items()}
     judging = _Judging(live, proposed, trees, labels, now, options)
     judged = {name: judging.judge(tree) for name, tree in trees.items()}
-    managed = {name: _managed(tree, labels[name], live, trees) for name, tree in live.nodes.items()}
+    known = tuple(map(TopologySource.of, (*live.sources, *trees.values())))
+    managed = {name: _published(tree, known) for name, tree in live.nodes.items()}
     after: dict[str, dict[str, str]] = {}
     for found in judged.values():
         for node, wanted in found.labels.items():
@@ -236,13 +236,9 @@ class _Judging:
         return text if isinstance(text, str) else None
 
     def _kept(self, source: TopologySource) -> Mapping[str, Labels]:
-        """What the source publishes now, read from the Nodes."""
-        keys = [level for level in source.levels if is_writable(level, source.write_prefix)]
-        return {
-            name: {key: labels[key] for key in keys if key in labels and key in _projected_keys(self.live.nodes[name])}
-            for name, labels in self.labels.items()
-            if source.chooses(labels)
-        }
+        """What the source publishes now, by the levels and the selector that it has now."""
+        standing = next((one for one in map(TopologySource.of, self.live.sources) if one.name == source.name), source)
+        return {name: found for name, node in self.live.nodes.items() if (found := _published(node, (standing,)))}
 
 
 def _owners(live: tuple[JsonObject, ...], wanted: tuple[JsonObject, ...]) -> Iterator[str]:
@@ -306,14 +302,15 @@ def _owner(tree: JsonObject) -> str:
     return owner if identity.endswith(f":/{text_at(tree, 'metadata', 'name')}") else ""
 
 
-def _managed(node: JsonObject, labels: Labels, live: Live, trees: Mapping[str, JsonObject]) -> Labels:
-    """Labels of a Node that NFD set for a source, as it is now or as it would be."""
-    sources = [TopologySource.of(tree) for tree in (*live.sources, *trees.values())]
-    prefixes = {source.write_prefix for source in sources if source.writes}
+def _published(node: JsonObject, sources: Iterable[TopologySource]) -> Labels:
+    """Labels of a Node that NFD set for one of these sources; others, such as those of a NodeFeatureRule, are not theirs to take away."""
+    labels, set_by_nfd = labels_of(node), _projected_keys(node)
     return {
-        key: labels[key]
-        for key in _projected_keys(node)
-        if key in labels and (key.startswith(f"{TOPOLOGY}/") or any(is_writable(key, prefix) for prefix in prefixes))
+        level: labels[level]
+        for source in sources
+        if source.writes and source.chooses(labels)
+        for level in source.levels
+        if level in labels and level in set_by_nfd and is_writable(level, source.write_prefix)
     }
 
 

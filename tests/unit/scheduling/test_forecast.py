@@ -247,3 +247,28 @@ def test_workloads_that_require_a_level_which_goes_are_stranded():
     commit = declared(source(REGION, ZONE, live=False), snapshot("hall-7/2", {"a": HALL, "b": HALL}))
     found = told(racked, commit)
     assert [(one.name, level) for one, level in found.stranded] == [("default/waits", RACK)]
+
+
+def reading(*levels, **selector):
+    """A source over the labels that Nodes have."""
+    spec = {"nodeSelector": selector, "levels": list(levels), "nodeLabels": {}}
+    return {**source(name="labels", live=False), "spec": spec}
+
+
+def test_labels_that_nfd_sets_for_no_source_stay():
+    """Such as those of a NodeFeatureRule."""
+    cluster = live(sources=(reading(REGION, ZONE),), features=())
+    found = told(cluster, Proposed(sources=cluster.sources, queues=(queue_document(),)))
+    assert found.preview.profiles == ()
+    assert not found.changes
+
+
+def test_a_writing_source_takes_no_labels_from_nodes_that_it_does_not_choose():
+    writing = source(REGION, ZONE)
+    writing["spec"]["nodeSelector"] = {"matchLabels": {"kubernetes.io/hostname": "a"}}
+    cluster = live(
+        sources=(writing, reading(REGION, ZONE, matchLabels={"kubernetes.io/hostname": "b"})),
+        features=(feature("a", **HALL),),
+        config_maps={KEY: snapshot("hall-7/1", {"a": HALL})},
+    )
+    assert told(cluster, Proposed()).preview.profiles == ()
