@@ -10,14 +10,19 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_DRAIN,
+    ANNOTATION_ALLOW_NODE_DROP,
+    ANNOTATION_DRAIN_WINDOW,
+    ANNOTATION_OWNER_ID,
+)
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.scheduling.flavor import MARK as FLAVOR_MARK
 from gitops_ctl.scheduling.nodefeature import node_of
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.scheduling.preview import Fate, Inventory, Preview, preview, projected
-from gitops_ctl.scheduling.queue import HOLD_AND_DRAIN, Queue, is_managed
+from gitops_ctl.scheduling.queue import HOLD_AND_DRAIN, WANTED_POLICY, Queue, discriminators, is_managed
 from gitops_ctl.scheduling.queue_documents import carried
 from gitops_ctl.scheduling.selectors import Labels, labels_of
 from gitops_ctl.scheduling.snapshot import decode
@@ -29,6 +34,11 @@ from gitops_ctl.scheduling.workload import Workload, holding, local_queues_of, w
 
 PROJECTED: Final = "nfd.node.kubernetes.io/feature-labels"
 """Annotation of a Node: the keys that NFD has set there, and takes away when nobody asks for them any more."""
+
+_ANNOTATIONS_OF_GIT: Final = frozenset(
+    {WANTED_POLICY, ANNOTATION_ALLOW_DRAIN, ANNOTATION_DRAIN_WINDOW, ANNOTATION_ALLOW_NODE_DROP}
+)
+"""Those that count for scheduling and go when the document no longer has them."""
 
 Key = tuple[str, str]
 """Namespace and name."""
@@ -264,20 +274,18 @@ def _merged(
         elif old is None:
             yield name, (Change.NEW, new)
         else:
-            yield name, (Change.SAME if _covers(old, new) else Change.CHANGED, _over(old, new))
+            applied = _over(old, new)
+            yield name, (Change.SAME if _covers(old, new) and _covers(applied, old) else Change.CHANGED, applied)
 
 
 def _over(old: JsonObject, new: JsonObject) -> JsonObject:
     """The live object after its document was applied, as far as these kinds are concerned."""
     metadata = object_at(old, "metadata")
-    merged = {
-        **metadata,
-        **{
-            member: {**object_at(metadata, member), **object_at(new, "metadata", member)}
-            for member in ("labels", "annotations")
-            if member in metadata or object_at(new, "metadata", member)
-        },
-    }
+    from_git = {"labels": discriminators(labels_of(old)).keys(), "annotations": _ANNOTATIONS_OF_GIT}
+    merged = dict(metadata)
+    for member, keys in from_git.items():
+        others = {key: value for key, value in object_at(metadata, member).items() if key not in keys}
+        merged[member] = {**others, **object_at(new, "metadata", member)}
     spec = object_at(old, "spec")
     # A source is its document's alone; of a queue the groups and the policy are written by the controller.
     whole = (
@@ -289,7 +297,7 @@ def _over(old: JsonObject, new: JsonObject) -> JsonObject:
 
 
 def _covers(old: JsonValue, new: JsonValue) -> bool:
-    """Whether an apply of `new` leaves `old` as it is: the server may have added defaults to it."""
+    """Whether `old` has all that `new` has; it may have more, such as defaults of the server."""
     if isinstance(new, Mapping) and isinstance(old, Mapping):
         return all(name in old and _covers(old[name], value) for name, value in new.items() if name != "apiVersion")
     return old == new

@@ -2,11 +2,15 @@
 
 from datetime import UTC, datetime
 
+import pytest
+
 from gitops_ctl.scheduling.forecast import Change, Live, Proposed, forecast
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.scheduling.preview import Fate
 from tests.support.scheduling_objects import (
+    GENERAL,
     NAMESPACE,
+    POOL,
     RACK,
     RACKED,
     RACKED_FLAVOR,
@@ -272,3 +276,48 @@ def test_a_writing_source_takes_no_labels_from_nodes_that_it_does_not_choose():
         config_maps={KEY: snapshot("hall-7/1", {"a": HALL})},
     )
     assert told(cluster, Proposed()).preview.profiles == ()
+
+
+def with_queue(document):
+    """The checkout that is applied, with this queue."""
+    return Proposed((source(REGION, ZONE, live=False),), live().config_maps, (document,))
+
+
+def test_a_queue_that_is_pointed_at_another_pool_loses_the_label_of_the_old_one():
+    other = "general.feature.gpustack.ai/amd-26"
+    standing = nodes("a", "b")
+    labels = standing["b"]["metadata"]["labels"]
+    labels |= {other: labels.pop(GENERAL), f"{other}.count": labels.pop(f"{GENERAL}.count")}
+    document = queue_document()
+    document["metadata"]["labels"] = {other if key == GENERAL else key: value for key, value in POOL.items()}
+    cluster = live(nodes=standing, flavors=flavors(standing), queues=(queue(standing, reserved=1),))
+    (change,) = told(cluster, with_queue(document)).preview.queues
+    assert (change.fate, list(change.after)) == (Fate.DRAIN, [ZONED_FLAVOR.replace("amd-25", "amd-26")])
+
+
+def test_a_label_that_the_document_drops_changes_its_queue():
+    document = queue_document()
+    document["metadata"]["labels"] = {key: value for key, value in POOL.items() if key != "kubernetes.io/os"}
+    assert told(live(), with_queue(document)).queues == (("pool", Change.CHANGED),)
+
+
+@pytest.mark.parametrize(
+    ("marks", "change"),
+    [
+        ({"topology.gpustack.ai/wanted-stop-policy": "HoldAndDrain"}, Change.CHANGED),
+        ({"gitops-ctl.dev/allow-drain": "sha256:0"}, Change.CHANGED),
+        ({"gitops-ctl.dev/drain-window": "any"}, Change.CHANGED),
+        ({"example.net/note": "of somebody else"}, Change.SAME),
+    ],
+)
+def test_annotations_of_git_go_with_the_document_and_others_stay(marks, change):
+    cluster = live(queues=(queue(nodes("a", "b"), marks=marks),), workloads=(workload("train-1", queue="pool"),))
+    found = told(cluster, with_queue(queue_document()))
+    assert (found.queues, found.evicted) == ((("pool", change),), ())
+
+
+def test_a_selector_that_the_document_drops_changes_its_source():
+    narrow = source(REGION, ZONE)
+    narrow["spec"]["nodeSelector"] = {"matchLabels": {"kubernetes.io/os": "linux"}}
+    found = told(live(sources=(narrow,)), with_queue(queue_document()))
+    assert [one.change for one in found.sources] == [Change.CHANGED]
