@@ -95,6 +95,7 @@ class SourceChange:
         message: why it is not Ready, or what is not known.
         revision: of the snapshot that it would apply; empty when it applies none.
         described: Nodes that it would give labels to.
+        fails: it would not be Ready, for a reason that it does not have now.
     """
 
     name: str
@@ -103,6 +104,17 @@ class SourceChange:
     message: str = ""
     revision: str = ""
     described: int = 0
+    fails: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Relabelled:
+    """A label of a Node that would be another one; empty stands for none."""
+
+    node: str
+    key: str
+    before: str
+    after: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,6 +135,7 @@ class Forecast:
     """
 
     sources: tuple[SourceChange, ...]
+    relabelled: tuple[Relabelled, ...]
     preview: Preview
     queues: tuple[tuple[str, Change], ...]
     evicted: tuple[Evicted, ...]
@@ -133,7 +146,8 @@ class Forecast:
         """Whether anything would be another one."""
         fates = any(change.fate not in (Fate.SAME, Fate.KEPT, Fate.REFUSED) for change in self.preview.queues)
         names = any(change is not Change.ELSEWHERE and change is not Change.SAME for _, change in self.queues)
-        return bool(self.preview.profiles or self.evicted or fates or names)
+        fails = any(source.fails for source in self.sources)
+        return bool(self.preview.profiles or self.relabelled or self.evicted or fates or names or fails)
 
 
 def forecast(live: Live, proposed: Proposed, *, now: datetime, options: Options) -> Forecast:
@@ -147,15 +161,10 @@ def forecast(live: Live, proposed: Proposed, *, now: datetime, options: Options)
     trees = {name: tree for name, (change, tree) in sources.items() if change is not Change.GOES}
     labels = {name: labels_of(tree) for name, tree in live.nodes.items()}
     judging = _Judging(live, proposed, trees, labels, now, options)
-    judged = {name: judging.judge(tree) for name, tree in trees.items()}
-    known = tuple(map(TopologySource.of, (*live.sources, *trees.values())))
-    managed = {name: _published(tree, known) for name, tree in live.nodes.items()}
-    after: dict[str, dict[str, str]] = {}
-    for found in judged.values():
-        for node, wanted in found.labels.items():
-            after.setdefault(node, {}).update(wanted)
-    nodes = projected(labels, before=managed, after=after)
-    chosen = tuple(judging.seen_again(tree, judged[name], nodes) for name, tree in trees.items())
+    judged = {name: judging.writer(tree) for name, tree in trees.items() if TopologySource.of(tree).writes}
+    nodes = judging.projected(judged.values())
+    judged |= {name: judging.reader(tree, nodes) for name, tree in trees.items() if name not in judged}
+    chosen = tuple(replace(TopologySource.of(tree), ready=judged[name].ready).at(now) for name, tree in trees.items())
     queues = dict(_merged(live.queues, tuple(map(carried, proposed.queues)), owners))
     workloads = tuple(map(Workload.of, live.workloads))
     staying = [
@@ -165,7 +174,8 @@ def forecast(live: Live, proposed: Proposed, *, now: datetime, options: Options)
     ]
     shown = preview(labels, Inventory(nodes, chosen), staying, flavors=_marked(live.flavors), options=options)
     return Forecast(
-        tuple(_source_change(name, change, judged.get(name)) for name, (change, _) in sorted(sources.items())),
+        tuple(_source_change(tree, change, judged.get(name)) for name, (change, tree) in sorted(sources.items())),
+        tuple(_relabelled(labels, nodes)),
         shown,
         tuple((name, change) for name, (change, tree) in sorted(queues.items()) if is_managed(tree)),
         tuple(_evicted(queues, shown, workloads)),
@@ -198,11 +208,10 @@ class _Judging:
     now: datetime
     options: Options
 
-    def judge(self, tree: JsonObject) -> _Judged:
+    def writer(self, tree: JsonObject) -> _Judged:
+        """A source that publishes labels."""
         source = TopologySource.of(tree)
         text = self._text(tree)
-        if not source.writes:
-            return _Judged(("", ""))
         kept = self._kept(source)
         if text is None:
             known = "its webhook is not asked" if source.kind == "Webhook" else "its ConfigMap is not known"
@@ -228,15 +237,23 @@ class _Judging:
         revision = snapshot.revision if snapshot is not None else ""
         return _Judged((ready.status, ready.reason), valid.message, revision, published)
 
-    def seen_again(self, tree: JsonObject, judged: _Judged, nodes: Mapping[str, Labels]) -> TopologySource:
-        """The source with the readiness that it would have; one that reads labels is judged by those that there will be."""
-        source = TopologySource.of(tree)
-        if source.writes:
-            return replace(source, ready=judged.ready).at(self.now)
-        around = Surroundings(nodes, (), ())
-        found = plan_pass(tree, None, around, now=self.now, options=self.options).judgement
-        ready = found.conditions[0] if found is not None else None
-        return replace(source, ready=(ready.status, ready.reason) if ready is not None else ("False", "Terminating"))
+    def projected(self, writers: Iterable[_Judged]) -> Mapping[str, Labels]:
+        """The labels of all Nodes, once NFD has followed these sources."""
+        known = tuple(map(TopologySource.of, (*self.live.sources, *self.trees.values())))
+        before = {name: _published(tree, known) for name, tree in self.live.nodes.items()}
+        after: dict[str, dict[str, str]] = {}
+        for found in writers:
+            for node, wanted in found.labels.items():
+                after.setdefault(node, {}).update(wanted)
+        return projected(self.labels, before=before, after=after)
+
+    def reader(self, tree: JsonObject, nodes: Mapping[str, Labels]) -> _Judged:
+        """A source that reads labels, judged by those that there will be."""
+        found = plan_pass(tree, None, Surroundings(nodes, (), ()), now=self.now, options=self.options).judgement
+        if found is None:
+            return _Judged(("False", "Terminating"))
+        ready, valid = found.conditions[0], found.conditions[1]
+        return _Judged((ready.status, ready.reason), valid.message)
 
     def _text(self, tree: JsonObject) -> str | None:
         arm = object_at(tree, "spec", "configMap")
@@ -272,7 +289,8 @@ def _merged(
             assert old is not None
             yield name, (Change.GOES if _owner(old) in owners else Change.ELSEWHERE, old)
         elif old is None:
-            yield name, (Change.NEW, new)
+            # A document has no UID yet; its name tells it from the others.
+            yield name, (Change.NEW, {**new, "metadata": {**object_at(new, "metadata"), "uid": name}})
         else:
             applied = _over(old, new)
             yield name, (Change.SAME if _covers(old, new) and _covers(applied, old) else Change.CHANGED, applied)
@@ -338,10 +356,20 @@ def _texts(labels: JsonObject) -> Labels:
     return {key: value for key, value in labels.items() if isinstance(value, str)}
 
 
-def _source_change(name: str, change: Change, judged: _Judged | None) -> SourceChange:
+def _source_change(tree: JsonObject, change: Change, judged: _Judged | None) -> SourceChange:
+    source = TopologySource.of(tree)
     if judged is None:
-        return SourceChange(name, change)
-    return SourceChange(name, change, judged.ready[1], judged.message, judged.revision, len(judged.labels))
+        return SourceChange(source.name, change)
+    status, reason = judged.ready
+    fails = status == "False" and judged.ready != source.ready
+    return SourceChange(source.name, change, reason, judged.message, judged.revision, len(judged.labels), fails)
+
+
+def _relabelled(before: Mapping[str, Labels], after: Mapping[str, Labels]) -> Iterator[Relabelled]:
+    for node in sorted(before):
+        old, new = before[node], after[node]
+        for key in sorted({key for key, _ in old.items() ^ new.items()}):
+            yield Relabelled(node, key, old.get(key, ""), new.get(key, ""))
 
 
 def _evicted(

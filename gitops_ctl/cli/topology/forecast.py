@@ -17,6 +17,7 @@ from gitops_ctl.scheduling.workload import local_queues_of
 
 _COLUMNS = ("KIND", "NAME", "CHANGE", "DETAIL")
 _NO_PROFILE = "no profile"
+_NO_LABEL = "no label"
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,12 +53,13 @@ def forecast_result(found: Forecast, unmet: tuple[Unmet, ...]) -> Result:
     """One row for each thing that changes or needs a look; all of it in JSON."""
     rows = (
         *_source_rows(found),
+        *_label_rows(found),
         *_node_rows(found),
         *_flavor_rows(found),
         *_queue_rows(found),
         *_warning_rows(found, unmet),
     )
-    names = tuple(node for node, _, _ in found.preview.profiles)
+    names = tuple(sorted({node for node, _, _ in found.preview.profiles} | {one.node for one in found.relabelled}))
     return Result("TopologyPlan", _data(found, unmet), Table(_COLUMNS, rows), names)
 
 
@@ -67,11 +69,16 @@ def summary_of(found: Forecast) -> str:
         return "\nNothing would change."
     shown = found.preview
     drained = [change.queue for change in shown.drained]
-    return (
-        f"\n{_counted(len(shown.profiles), 'Node')} would change the profile; "
-        f"{_counted(len(shown.new_flavors), 'flavor')} would come and {len(shown.gone_flavors)} go; "
-        f"{_counted(len(drained), 'queue')} would drain; {_counted(len(found.evicted), 'Workload')} would be evicted."
+    failing, moved = sum(source.fails for source in found.sources), len(_moves(found))
+    parts = (
+        *([f"{_counted(failing, 'source')} would not be Ready"] if failing else []),
+        *([f"{_counted(moved, 'Node')} would be relabelled"] if moved else []),
+        f"{_counted(len(shown.profiles), 'Node')} would change the profile",
+        f"{_counted(len(shown.new_flavors), 'flavor')} would come and {len(shown.gone_flavors)} go",
+        f"{_counted(len(drained), 'queue')} would drain",
+        f"{_counted(len(found.evicted), 'Workload')} would be evicted",
     )
+    return f"\n{'; '.join(parts)}."
 
 
 def _sent_to(document: Document, namespace: str) -> str:
@@ -94,8 +101,28 @@ def _source_text(source: SourceChange) -> str:
         return "the labels that it published go"
     parts = [f"revision {source.revision}, {_counted(source.described, 'Node')} described"] if source.revision else []
     if source.reason and source.reason != "Observed":
-        parts.append(f"would be {source.reason}")
+        later = ", and lose its labels when maxStaleness is over" if source.reason == "Stale" else ""
+        parts.append(f"would be {source.reason}{later}")
     return "; ".join([*parts, *([source.message] if source.message else [])])
+
+
+def _moves(found: Forecast) -> Mapping[str, list[str]]:
+    """What changes in the labels of each Node; that a level comes or goes is left to the row of its profile, where it has one."""
+    reshaped = {node for node, _, _ in found.preview.profiles}
+    moves: dict[str, list[str]] = {}
+    for one in found.relabelled:
+        if one.node not in reshaped or (one.before and one.after):
+            moves.setdefault(one.node, []).append(f"{one.key}: {one.before or _NO_LABEL} -> {one.after or _NO_LABEL}")
+    return moves
+
+
+def _label_rows(found: Forecast) -> Iterator[tuple[str, ...]]:
+    """One row for all Nodes with the same move."""
+    groups: dict[str, list[str]] = {}
+    for node, moves in _moves(found).items():
+        groups.setdefault("; ".join(moves), []).append(node)
+    for text, nodes in groups.items():
+        yield "Node", listed(nodes), "labels", text
 
 
 def _node_rows(found: Forecast) -> Iterator[tuple[str, ...]]:
@@ -185,6 +212,9 @@ def _data(found: Forecast, unmet: tuple[Unmet, ...]) -> JsonObject:
             for one in found.sources
         ],
         "nodes": [{"name": name, "before": old, "after": new} for name, old, new in found.preview.profiles],
+        "labels": [
+            {"node": one.node, "key": one.key, "before": one.before, "after": one.after} for one in found.relabelled
+        ],
         "profiles": {name: list(levels) for name, levels in sorted(found.preview.levels.items())},
         "newFlavors": list(found.preview.new_flavors),
         "goneFlavors": list(found.preview.gone_flavors),

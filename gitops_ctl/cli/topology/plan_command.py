@@ -93,7 +93,7 @@ def topology(  # noqa: PLR0913  each is an option
 ) -> int:
     """Say what the documents below PATH (default: this folder) would do to the scheduling of a cluster.
 
-    Nodes whose profile changes, flavors that come and go, queues that would drain, and the Workloads that they would evict.
+    Sources that would fail, Nodes whose labels or profile change, flavors that come and go, queues that would drain, and the Workloads that they would evict.
     Options are those of the cluster's manager, unless they are given here; beside files they have to be.  Exit code 0: nothing changes; 2:
     something does; 1: it cannot be said.
     """

@@ -114,6 +114,44 @@ def test_the_documents_as_they_are_change_nothing(tmp_path, capsys):
     assert "Nothing would change." in capsys.readouterr().out
 
 
+def rewritten(old, new):
+    """The snapshot of the checkout, with another text at the first place that has this one."""
+    Path("snapshot.yaml").write_text(Path("snapshot.yaml").read_text().replace(old, new, 1))
+
+
+def test_a_node_that_moves_has_a_row(tmp_path, capsys):
+    committed(levels=(REGION, ZONE), racks=False)
+    rewritten("hall7", "hall8")
+    assert run(["plan", "topology", *given(tmp_path)]) == 2
+    told = capsys.readouterr().out
+    assert f"Node a labels {ZONE}: hall7 -> hall8" in " ".join(told.split())
+    assert "1 Node would be relabelled; 0 Nodes would change the profile" in told
+    assert run(["plan", "topology", "-o", "json", *given(tmp_path)]) == 2
+    assert json.loads(capsys.readouterr().out)["labels"] == [
+        {"node": "a", "key": ZONE, "before": "hall7", "after": "hall8"}
+    ]
+    assert run(["plan", "topology", "-o", "name", *given(tmp_path)]) == 2
+    assert capsys.readouterr().out.split() == ["a"]
+
+
+def test_a_move_is_not_hidden_behind_a_new_level(tmp_path, capsys):
+    committed()
+    rewritten("hall7", "hall8")
+    assert run(["plan", "topology", *given(tmp_path)]) == 2
+    told = capsys.readouterr().out
+    assert f"{ZONE}: hall7 -> hall8" in told
+    assert "1 Node would be relabelled; 2 Nodes would change the profile" in told
+
+
+def test_a_source_that_would_be_stale_says_what_follows(tmp_path, capsys):
+    committed(levels=(REGION, ZONE), racks=False)
+    rewritten(" a:", " ghost:")
+    assert run(["plan", "topology", *given(tmp_path, sources=(source(REGION, ZONE, sourceKind="ConfigMap"),))]) == 2
+    told = capsys.readouterr().out
+    assert "would be Stale, and lose its labels when maxStaleness is over; rule 8" in told
+    assert "1 source would not be Ready" in told
+
+
 def test_nodes_alone_are_enough(tmp_path, capsys):
     committed()
     file = tmp_path / "nodes.yaml"

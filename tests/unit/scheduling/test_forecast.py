@@ -321,3 +321,39 @@ def test_a_selector_that_the_document_drops_changes_its_source():
     narrow["spec"]["nodeSelector"] = {"matchLabels": {"kubernetes.io/os": "linux"}}
     found = told(live(sources=(narrow,)), with_queue(queue_document()))
     assert [one.change for one in found.sources] == [Change.CHANGED]
+
+
+def test_a_node_that_moves_to_another_zone_is_a_change():
+    moved = snapshot("hall-7/2", {"a": HALL, "b": {**HALL, "zone": "hall8"}})
+    found = told(live(), declared(source(REGION, ZONE, live=False), moved))
+    assert found.changes
+    assert [(one.node, one.key, one.before, one.after) for one in found.relabelled] == [("b", ZONE, "hall7", "hall8")]
+    assert found.preview.profiles == ()
+
+
+def test_a_source_that_becomes_stale_is_a_change_and_one_that_stays_so_is_none():
+    commit = declared(source(REGION, ZONE, live=False), snapshot("hall-7/2", {"ghost": HALL}))
+    assert told(live(), commit).changes
+    stale = source(REGION, ZONE, conditions=[{"type": "Ready", "status": "False", "reason": "Stale"}])
+    assert not told(live(sources=(stale,)), commit).changes
+
+
+def test_a_stale_source_keeps_the_labels_of_a_level_that_its_document_drops():
+    found = told(live(), declared(source(REGION, live=False), live().config_maps[KEY]))
+    assert ([one.reason for one in found.sources], found.relabelled) == (["Stale"], ())
+
+
+def test_a_source_that_reads_labels_tells_why_it_would_not_be_ready():
+    (labels,) = told(Live(nodes=nodes("a")), Proposed(sources=(reading(RACK, ZONE),))).sources
+    assert labels.reason == "InvalidHierarchy"
+    assert labels.fails
+    assert "node a has" in labels.message
+
+
+def test_two_new_sources_on_the_same_nodes_are_in_conflict():
+    names = ("annex", "hall")
+    commit = Proposed(
+        sources=tuple(source(REGION, ZONE, name=name, live=False) for name in names),
+        config_maps={(NAMESPACE, name): snapshot("1", {"a": HALL}, name=name) for name in names},
+    )
+    assert [one.reason for one in told(Live(nodes=nodes("a")), commit).sources] == ["OwnershipConflict"] * 2
