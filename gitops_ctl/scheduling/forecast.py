@@ -17,7 +17,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_OWNER_ID,
 )
 from gitops_ctl.core.ids import GroupVersionKind
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.scheduling.flavor import MARK as FLAVOR_MARK
 from gitops_ctl.scheduling.nodefeature import node_of
 from gitops_ctl.scheduling.options import Options
@@ -29,7 +29,9 @@ from gitops_ctl.scheduling.snapshot import decode
 from gitops_ctl.scheduling.snapshot_rules import is_writable
 from gitops_ctl.scheduling.source import TopologySource
 from gitops_ctl.scheduling.source_pass import Surroundings, plan_pass
+from gitops_ctl.scheduling.source_status import Failed
 from gitops_ctl.scheduling.topology import is_marked, is_terminating, profile_in_flavor_name
+from gitops_ctl.scheduling.wakes import references_of
 from gitops_ctl.scheduling.workload import Workload, holding, local_queues_of, waiting, with_counted
 
 PROJECTED: Final = "nfd.node.kubernetes.io/feature-labels"
@@ -52,7 +54,7 @@ class Live:
     Attributes:
         nodes: by name.
         flavors: None when they are not known; then they are those that the Nodes feed.
-        config_maps: those that are known.
+        config_maps: of those that sources refer to, live or proposed, all that exist; None when they are not known.
     """
 
     nodes: Mapping[str, JsonObject]
@@ -63,16 +65,21 @@ class Live:
     queues: tuple[JsonObject, ...] = ()
     local_queues: tuple[JsonObject, ...] = ()
     workloads: tuple[JsonObject, ...] = ()
-    config_maps: Mapping[Key, JsonObject] = field(default_factory=dict)
+    config_maps: Mapping[Key, JsonObject] | None = None
 
 
 @dataclass(frozen=True, slots=True)
 class Proposed:
-    """The documents of a checkout; sources and snapshots without errors."""
+    """The documents of a checkout; sources and snapshots without errors.
+
+    Attributes:
+        syncs: namespace and name of Syncs that have no other documents than these, besides the owners of what is declared.
+    """
 
     sources: tuple[JsonObject, ...] = ()
     config_maps: Mapping[Key, JsonObject] = field(default_factory=dict)
     queues: tuple[JsonObject, ...] = ()
+    syncs: frozenset[Key] = frozenset()
 
 
 class Change(enum.StrEnum):
@@ -156,11 +163,11 @@ def forecast(live: Live, proposed: Proposed, *, now: datetime, options: Options)
     Args:
         now: wall clock, for the age of the last revision of a source that fails.
     """
-    owners = frozenset(_owners(live.sources, proposed.sources)) | frozenset(_owners(live.queues, proposed.queues))
+    owners = _owners(live, proposed)
     sources = dict(_merged(live.sources, proposed.sources, owners))
     trees = {name: tree for name, (change, tree) in sources.items() if change is not Change.GOES}
     labels = {name: labels_of(tree) for name, tree in live.nodes.items()}
-    judging = _Judging(live, proposed, trees, labels, now, options)
+    judging = _Judging(live, _config_maps(live, proposed, owners), trees, labels, now, options)
     judged = {name: judging.writer(tree) for name, tree in trees.items() if TopologySource.of(tree).writes}
     nodes = judging.projected(judged.values())
     judged |= {name: judging.reader(tree, nodes) for name, tree in trees.items() if name not in judged}
@@ -199,10 +206,10 @@ class _Judged:
 
 @dataclass(frozen=True, slots=True)
 class _Judging:
-    """Asks the planner about each source, with all of them as they would be."""
+    """Asks the planner about each source, with all of them, and their ConfigMaps, as they would be."""
 
     live: Live
-    proposed: Proposed
+    config_maps: Mapping[Key, JsonObject]
     trees: Mapping[str, JsonObject]
     labels: Mapping[str, Labels]
     now: datetime
@@ -211,29 +218,29 @@ class _Judging:
     def writer(self, tree: JsonObject) -> _Judged:
         """A source that publishes labels."""
         source = TopologySource.of(tree)
-        text = self._text(tree)
+        read = self._read(tree)
         kept = self._kept(source)
-        if text is None:
+        if read is None:
             known = "its webhook is not asked" if source.kind == "Webhook" else "its ConfigMap is not known"
             follows = "the labels of its Nodes stay as they are" if source.ready[0] else "what it will say is open"
             return _Judged(source.ready, f"{known}: {follows}", labels=kept)
-        return self._planned(tree, text, kept)
+        return self._planned(tree, read, kept)
 
-    def _planned(self, tree: JsonObject, text: str, kept: Mapping[str, Labels]) -> _Judged:
+    def _planned(self, tree: JsonObject, read: str | Failed, kept: Mapping[str, Labels]) -> _Judged:
         around = Surroundings(
             self.labels, tuple(TopologySource.of(other) for other in self.trees.values()), self.live.features
         )
-        found = plan_pass(tree, text, around, now=self.now, options=self.options).judgement
+        found = plan_pass(tree, read, around, now=self.now, options=self.options).judgement
         if found is None:
             return _Judged(("False", "Terminating"))
         ready, valid = found.conditions[0], found.conditions[1]
-        if not found.succeeded:
+        if isinstance(read, Failed) or not found.succeeded:
             message = valid.message or ready.message
             return _Judged((ready.status, ready.reason), message, labels=_NO_LABELS if found.removes else kept)
         # Beside no NodeFeature at all everything that is published is created.
-        whole = plan_pass(tree, text, replace(around, features=()), now=self.now, options=self.options).features
+        whole = plan_pass(tree, read, replace(around, features=()), now=self.now, options=self.options).features
         published = {node_of(feature): _texts(object_at(feature, "spec", "labels")) for feature in whole.creates}
-        snapshot = decode(text).snapshot
+        snapshot = decode(read).snapshot
         revision = snapshot.revision if snapshot is not None else ""
         return _Judged((ready.status, ready.reason), valid.message, revision, published)
 
@@ -255,12 +262,20 @@ class _Judging:
         ready, valid = found.conditions[0], found.conditions[1]
         return _Judged((ready.status, ready.reason), valid.message)
 
-    def _text(self, tree: JsonObject) -> str | None:
+    def _read(self, tree: JsonObject) -> str | Failed | None:
+        """The snapshot, or why there would be none; None when nobody can tell."""
         arm = object_at(tree, "spec", "configMap")
-        key = (text_at(arm, "configMapRef", "namespace"), text_at(arm, "configMapRef", "name"))
-        found = self.proposed.config_maps.get(key) or self.live.config_maps.get(key) or EMPTY
-        text = object_at(found, "data").get(text_at(arm, "key"))
-        return text if isinstance(text, str) else None
+        key = next(((one.namespace, one.name) for one in references_of(tree) if one.kind == "ConfigMap"), None)
+        if key is None or (key not in self.config_maps and self.live.config_maps is None):
+            return None
+        named = f"ConfigMap {'/'.join(key)}"
+        if key not in self.config_maps:
+            # That of a webhook is its CA.
+            return Failed("ConfigMapReadFailed" if arm else "WebhookReadFailed", f"{named} would not exist")
+        if not arm:
+            return None
+        text = object_at(self.config_maps[key], "data").get(text_at(arm, "key"))
+        return text if isinstance(text, str) else Failed("SnapshotKeyMissing", f"{named} has no key {arm['key']}")
 
     def _kept(self, source: TopologySource) -> Mapping[str, Labels]:
         """What the source publishes now, by the levels and the selector that it has now."""
@@ -268,10 +283,22 @@ class _Judging:
         return {name: found for name, node in self.live.nodes.items() if (found := _published(node, (standing,)))}
 
 
-def _owners(live: tuple[JsonObject, ...], wanted: tuple[JsonObject, ...]) -> Iterator[str]:
-    """The Syncs that own an object which the checkout declares: it is theirs."""
-    declared = {text_at(tree, "metadata", "name") for tree in wanted}
-    yield from (owner for tree in live if text_at(tree, "metadata", "name") in declared and (owner := _owner(tree)))
+def _owners(live: Live, proposed: Proposed) -> frozenset[str]:
+    """The Syncs whose documents the checkout is: those that are named, and those that own an object which it declares."""
+    config_maps = live.config_maps or {}
+    declared = [tree for key, tree in config_maps.items() if key in proposed.config_maps]
+    for standing, wanted in ((live.sources, proposed.sources), (live.queues, proposed.queues)):
+        names = {text_at(tree, "metadata", "name") for tree in wanted}
+        declared += [tree for tree in standing if text_at(tree, "metadata", "name") in names]
+    everybody = map(_owner, (*live.sources, *live.queues, *config_maps.values()))
+    named = (owner for owner in everybody if _sync_of(owner) in proposed.syncs)
+    return frozenset((*named, *map(_owner, declared))) - {""}
+
+
+def _config_maps(live: Live, proposed: Proposed, owners: frozenset[str]) -> Mapping[Key, JsonObject]:
+    """Those that there would be: one of these Syncs goes unless it is declared."""
+    staying = {key: tree for key, tree in (live.config_maps or {}).items() if _owner(tree) not in owners}
+    return {**staying, **proposed.config_maps}
 
 
 def _merged(
@@ -325,7 +352,13 @@ def _owner(tree: JsonObject) -> str:
     """The Sync in the mark of an object; empty when the mark was made for another one."""
     mark = text_at(tree, "metadata", "annotations", ANNOTATION_OWNER_ID)
     owner, _, identity = mark.partition(":")
-    return owner if identity.endswith(f":/{text_at(tree, 'metadata', 'name')}") else ""
+    namespace, name = text_at(tree, "metadata", "namespace"), text_at(tree, "metadata", "name")
+    return owner if identity.endswith(f":{namespace}/{name}") else ""
+
+
+def _sync_of(owner: str) -> tuple[str, ...]:
+    """Namespace and name of the Sync in an owner id: cluster/namespace/source/sync."""
+    return tuple(owner.split("/")[1::2])
 
 
 def _published(node: JsonObject, sources: Iterable[TopologySource]) -> Labels:

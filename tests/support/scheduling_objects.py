@@ -42,9 +42,9 @@ spec:
 READY = {"status": "True", "reason": "Observed", "lastTransitionTime": "2031-04-02T05:00:00Z"}
 
 
-def owned(kind, name):
+def owned(kind, name, *, namespace="", owner=OWNER):
     """The mark of the Sync that owns an object of the hall."""
-    return {"gitops-ctl.dev/owner-id": f"{OWNER}:{kind}:/{name}"}
+    return {"gitops-ctl.dev/owner-id": f"{owner}:{kind}:{namespace}/{name}"}
 
 
 def node(name, *, profile=ZONED, **labels):
@@ -104,6 +104,12 @@ def snapshot(revision, nodes, *, name="hall"):
         "metadata": {"name": name, "namespace": NAMESPACE},
         "data": {"snapshot.yaml": yaml.safe_dump(text)},
     }
+
+
+def applied(config_map, *, owner=OWNER):
+    """A ConfigMap as a Sync has applied it."""
+    mark = owned("/ConfigMap", config_map["metadata"]["name"], namespace=NAMESPACE, owner=owner)
+    return {**config_map, "metadata": {**config_map["metadata"], "annotations": mark}}
 
 
 def feature(name, *, uid=UID, at="2031-04-02T05:00:00Z", **labels):

@@ -18,6 +18,8 @@ from gitops_ctl.scheduling.workload import local_queues_of
 _COLUMNS = ("KIND", "NAME", "CHANGE", "DETAIL")
 _NO_PROFILE = "no profile"
 _NO_LABEL = "no label"
+_GOES = "not declared below PATH, which is taken for the whole path of its Sync"
+_STAYS = "not declared here, taken to stay (unless --sync names its Sync)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,14 +94,15 @@ def _levels(change: QueueChange, found: Forecast) -> set[str]:
 
 def _source_rows(found: Forecast) -> Iterator[tuple[str, ...]]:
     for source in found.sources:
-        if source.change is not Change.ELSEWHERE or source.message:
-            yield "TopologySource", source.name, source.change.value, _source_text(source)
+        yield "TopologySource", source.name, source.change.value, _source_text(source)
 
 
 def _source_text(source: SourceChange) -> str:
     if source.change is Change.GOES:
-        return "the labels that it published go"
-    parts = [f"revision {source.revision}, {_counted(source.described, 'Node')} described"] if source.revision else []
+        return f"{_GOES}; the labels that it published go"
+    parts = [_STAYS] if source.change is Change.ELSEWHERE else []
+    if source.revision:
+        parts.append(f"revision {source.revision}, {_counted(source.described, 'Node')} described")
     if source.reason and source.reason != "Observed":
         later = ", and lose its labels when maxStaleness is over" if source.reason == "Stale" else ""
         parts.append(f"would be {source.reason}{later}")
@@ -147,11 +150,13 @@ def _queue_rows(found: Forecast) -> Iterator[tuple[str, ...]]:
     changes = dict(found.queues)
     for name, change in changes.items():
         if change is Change.GOES:
-            yield "ClusterQueue", name, "goes", "it is drained, whatever runs in it"
+            yield "ClusterQueue", name, "goes", f"{_GOES}; it is drained, whatever runs in it"
     for queue in found.preview.queues:
         changed = changes.get(queue.queue, Change.SAME)
         if queue.fate is not Fate.SAME or changed in (Change.NEW, Change.CHANGED):
             yield "ClusterQueue", queue.queue, _fate(queue, changed), _queue_text(queue)
+        elif changed is Change.ELSEWHERE:
+            yield "ClusterQueue", queue.queue, changed.value, _STAYS
     for one in found.evicted:
         flavors = f" from {listed(sorted(one.workload.flavors))}" if one.workload.flavors else ""
         yield "Workload", one.workload.name, "evicted", f"{one.why}{flavors}"

@@ -45,8 +45,13 @@ async def options_beside(client: "KubeClient", asked: Asked) -> Options:
         return asked.over()
 
 
-async def live_world(client: "KubeClient", *, options: Options, with_workloads: bool = True) -> Live:
+async def live_world(
+    client: "KubeClient", *, options: Options, with_workloads: bool = True, proposed: Iterable[JsonObject] = ()
+) -> Live:
     """Everything that forecasts and explanations depend on; a kind that is not installed has no objects.
+
+    Args:
+        proposed: sources of a checkout, whose ConfigMaps are read too.
 
     Raises:
         GitopsError: the server does not answer, or does not let this user read one of them.
@@ -62,7 +67,7 @@ async def live_world(client: "KubeClient", *, options: Options, with_workloads: 
         local_queues=await listed_objects(client, kueue_path("localqueues")),
         workloads=await listed_objects(client, kueue_path("workloads")) if with_workloads else (),
         topologies=await listed_objects(client, kueue_path("topologies")),
-        config_maps=await _config_maps(client, sources),
+        config_maps=await _config_maps(client, (*sources, *proposed)),
     )
 
 
@@ -80,7 +85,7 @@ def by_name(trees: Iterable[JsonObject]) -> Mapping[str, JsonObject]:
 
 
 async def _config_maps(client: "KubeClient", sources: Iterable[JsonObject]) -> Mapping[Key, JsonObject]:
-    """The snapshots of the sources that are live."""
+    """Those that these sources refer to, as far as they exist."""
     found: dict[Key, JsonObject] = {}
     for reference in {one for source in sources for one in references_of(source) if one.kind == "ConfigMap"}:
         path = f"/api/v1/namespaces/{reference.namespace}/configmaps/{reference.name}"

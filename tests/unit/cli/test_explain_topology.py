@@ -174,3 +174,19 @@ def test_a_plan_beside_a_cluster_reads_it_with_the_snapshots_of_its_sources(whol
     # Its Sync owns the queue as well, and the checkout does not declare that any more.
     assert found["goneQueues"] == ["pool"]
     assert [one["workload"] for one in found["evicted"]] == ["default/train-1"]
+
+
+@pytest.mark.parametrize(("name", "revision"), [("annex", "annex/1"), ("nowhere", "")])
+def test_a_plan_beside_a_cluster_looks_for_the_snapshot_that_the_checkout_names(
+    name, revision, tmp_path, monkeypatch, capsys
+):
+    subprocess.run(["git", "init", "-q", str(tmp_path / "repo")], check=True)
+    monkeypatch.chdir(tmp_path / "repo")
+    pointed = source(REGION, ZONE, live=False)
+    pointed["spec"]["configMap"]["configMapRef"]["name"] = name
+    (tmp_path / "repo" / "hall.yaml").write_text(yaml.safe_dump(pointed))
+    annex = {"/api/v1/namespaces/gpustack-system/configmaps/annex": snapshot("annex/1", {"a": HALL}, name="annex")}
+    with listed_cluster(tmp_path, OBJECTS, reads={**READS, **annex}) as kubeconfig:
+        assert run(["plan", "topology", "--kubeconfig", str(kubeconfig), "-o", "json"]) == 2
+    (found,) = json.loads(capsys.readouterr().out)["sources"]
+    assert (found["revision"], "would not exist" in found["message"]) == (revision, not revision)

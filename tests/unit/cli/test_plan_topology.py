@@ -15,12 +15,14 @@ from tests.support.scheduling_objects import (
     ZONE,
     ZONED,
     ZONED_FLAVOR,
+    applied,
     as_json,
     as_list,
     feature,
     flavors,
     local_queue,
     nodes,
+    owned,
     queue,
     queue_document,
     snapshot,
@@ -150,6 +152,36 @@ def test_a_source_that_would_be_stale_says_what_follows(tmp_path, capsys):
     told = capsys.readouterr().out
     assert "would be Stale, and lose its labels when maxStaleness is over; rule 8" in told
     assert "1 source would not be Ready" in told
+
+
+def test_a_snapshot_that_is_deleted_is_seen_with_the_config_maps(tmp_path, capsys):
+    committed(levels=(REGION, ZONE), racks=False)
+    Path("snapshot.yaml").unlink()
+    standing = (applied(snapshot("hall-7/1", {"a": HALL, "b": HALL})),)
+    assert run(["plan", "topology", *given(tmp_path, configmaps=standing)]) == 2
+    assert "ConfigMap gpustack-system/hall would not exist" in capsys.readouterr().out
+
+
+def test_the_last_source_of_a_sync_is_taken_to_stay_until_the_sync_is_named(tmp_path, capsys):
+    marks = owned("kueue.x-k8s.io/ClusterQueue", "pool", owner="cluster/team/lab/queues")
+    cluster = given(tmp_path, queues=(queue(nodes("a", "b"), reserved=2, marks=marks),))
+    assert run(["plan", "topology", *cluster]) == 0
+    told = " ".join(capsys.readouterr().out.split())
+    assert "TopologySource hall elsewhere not declared here, taken to stay" in told
+    assert "ClusterQueue pool elsewhere not declared here, taken to stay" in told
+    assert run(["plan", "topology", "--sync", "team/lab", *cluster]) == 2
+    told = " ".join(capsys.readouterr().out.split())
+    assert "TopologySource hall goes" in told
+    assert "ClusterQueue pool drain" in told
+    assert "NAMESPACE/NAME" in refused("--sync", "lab", *cluster, capsys=capsys)
+
+
+def test_what_goes_says_that_the_path_is_taken_for_the_whole_of_its_sync(tmp_path, capsys):
+    committed(levels=(REGION, ZONE), racks=False)
+    Path("inventory").mkdir()
+    Path("inventory/source.yaml").write_text(yaml.safe_dump(source(REGION, ZONE, live=False)))
+    assert run(["plan", "topology", "inventory", *given(tmp_path)]) == 2
+    assert "not declared below PATH, which is taken for the whole path of its Sync" in capsys.readouterr().out
 
 
 def test_nodes_alone_are_enough(tmp_path, capsys):

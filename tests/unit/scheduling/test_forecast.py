@@ -10,6 +10,7 @@ from gitops_ctl.scheduling.preview import Fate
 from tests.support.scheduling_objects import (
     GENERAL,
     NAMESPACE,
+    OWNER,
     POOL,
     RACK,
     RACKED,
@@ -18,6 +19,7 @@ from tests.support.scheduling_objects import (
     ZONE,
     ZONED,
     ZONED_FLAVOR,
+    applied,
     feature,
     flavors,
     local_queue,
@@ -194,7 +196,7 @@ def test_a_webhook_is_not_asked_and_its_labels_stay():
 
 
 def test_a_configmap_that_nobody_declares_leaves_the_labels_as_they_are():
-    found = told(live(config_maps={}), Proposed())
+    found = told(live(config_maps=None), Proposed())
     assert "its ConfigMap is not known" in found.sources[0].message
     assert found.preview.profiles == ()
 
@@ -357,3 +359,46 @@ def test_two_new_sources_on_the_same_nodes_are_in_conflict():
         config_maps={(NAMESPACE, name): snapshot("1", {"a": HALL}, name=name) for name in names},
     )
     assert [one.reason for one in told(Live(nodes=nodes("a")), commit).sources] == ["OwnershipConflict"] * 2
+
+
+@pytest.mark.parametrize(("owner", "reason"), [(OWNER, "Stale"), ("cluster/team/lab/inventory", "Observed")])
+def test_a_snapshot_that_its_sync_no_longer_declares_fails_the_source(owner, reason):
+    cluster = live(config_maps={KEY: applied(live().config_maps[KEY], owner=owner)})
+    found = told(cluster, Proposed(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),)))
+    assert ([one.reason for one in found.sources], found.changes) == ([reason], reason == "Stale")
+
+
+def test_a_snapshot_that_goes_long_after_its_last_reading_drains_at_once():
+    cluster = live(
+        sources=(source(REGION, ZONE, sourceKind="ConfigMap", lastSuccessfulRefreshTime="2031-03-01T00:00:00Z"),),
+        config_maps={KEY: applied(live().config_maps[KEY])},
+    )
+    found = told(cluster, Proposed(sources=(source(REGION, ZONE, live=False),), queues=(queue_document(),)))
+    (hall,) = found.sources
+    assert (hall.reason, hall.message) == ("Expired", "ConfigMap gpustack-system/hall would not exist")
+    assert [change.fate for change in found.preview.queues] == [Fate.DRAIN]
+
+
+def test_a_key_that_a_config_map_of_somebody_else_lacks_fails_the_source():
+    wrong = source(REGION, ZONE, live=False)
+    wrong["spec"]["configMap"]["key"] = "racks.yaml"
+    (hall,) = told(live(), Proposed(sources=(wrong,), queues=(queue_document(),))).sources
+    assert (hall.reason, hall.message) == ("Stale", "ConfigMap gpustack-system/hall has no key racks.yaml")
+
+
+def test_a_webhook_whose_ca_goes_fails():
+    hook = source(REGION, ZONE)
+    references = {
+        name: {"namespace": NAMESPACE, "name": "hall"} for name in ("caBundleConfigMapRef", "bearerTokenSecretRef")
+    }
+    durations = {"pollInterval": "1m", "timeout": "1s", "maxStaleness": "1h"}
+    del hook["spec"]["configMap"]
+    hook["spec"]["webhook"] = {"url": "https://inventory.example.net/", **durations, **references}
+    cluster = live(sources=(hook,), config_maps={KEY: applied(live().config_maps[KEY])})
+    assert [one.reason for one in told(cluster, Proposed(sources=(hook,))).sources] == ["Stale"]
+    assert [one.reason for one in told(cluster, Proposed((hook,), cluster.config_maps)).sources] == ["Observed"]
+
+
+def test_a_source_goes_when_the_checkout_has_only_its_snapshot_left():
+    cluster = live(config_maps={KEY: applied(live().config_maps[KEY])})
+    assert [one.change for one in told(cluster, Proposed(config_maps=cluster.config_maps)).sources] == [Change.GOES]
