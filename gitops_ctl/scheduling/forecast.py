@@ -411,6 +411,8 @@ def _evicted(
     drained = {change.queue for change in shown.drained}
     for name, (change, tree) in sorted(queues.items()):
         queue = Queue.of(tree)
+        if not is_managed(tree):
+            continue  # the checkout may well declare it: only managed ones are proposed
         if change is Change.GOES:
             why = f"queue {name} goes"
         elif name in drained:

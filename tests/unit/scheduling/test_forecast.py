@@ -402,3 +402,9 @@ def test_a_webhook_whose_ca_goes_fails():
 def test_a_source_goes_when_the_checkout_has_only_its_snapshot_left():
     cluster = live(config_maps={KEY: applied(live().config_maps[KEY])})
     assert [one.change for one in told(cluster, Proposed(config_maps=cluster.config_maps)).sources] == [Change.GOES]
+
+
+def test_workloads_of_a_queue_that_is_not_managed_are_not_evicted():
+    plain = {"metadata": {"name": "plain", "annotations": owned("kueue.x-k8s.io/ClusterQueue", "plain")}}
+    cluster = live(queues=(*live().queues, plain), workloads=(workload("train-1", queue="plain"),))
+    assert told(cluster, with_queue(queue_document())).evicted == ()
