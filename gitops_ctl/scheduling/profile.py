@@ -15,6 +15,8 @@ from gitops_ctl.scheduling.selectors import Labels
 from gitops_ctl.scheduling.snapshot_rules import split_children
 from gitops_ctl.scheduling.source import TopologySource
 
+KEPT: Final = "profiles are kept unless levels or nodeSelector were changed (keep-profile-while-stale)"
+"""What B1 promises: the source goes on counting, by its spec as it is now, and a new level that Nodes lack is a gap."""
 _TIER: Final = re.compile(r"fabric\.topograph\.run/tier-([+-]?[0-9]{1,18})")
 
 
@@ -120,9 +122,9 @@ def _candidate(source: TopologySource, labels: Labels, options: Options) -> Cand
     if status == "True":
         return Candidate(source.name, True, "Ready")
     if options.keep_profile_while_stale and (status, reason) == ("False", "Stale"):
-        return Candidate(source.name, True, "Stale, and profiles are kept (keep-profile-while-stale)")
+        return Candidate(source.name, True, f"Stale, and {KEPT}")
     if options.keep_profile_while_stale and source.outlives_its_spec_until is not None:
-        return Candidate(source.name, True, "its spec has problems, and profiles are kept (keep-profile-while-stale)")
+        return Candidate(source.name, True, f"its spec has problems, and {KEPT}")
     return Candidate(source.name, False, f"not Ready: {reason or 'not looked at yet'}")
 
 

@@ -13,6 +13,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.scheduling.nodefeature import Overlap
 from gitops_ctl.scheduling.options import Options
+from gitops_ctl.scheduling.profile import KEPT
 from gitops_ctl.scheduling.snapshot import SnapshotProblem
 from gitops_ctl.scheduling.source import TopologySource
 from gitops_ctl.scheduling.source_rules import SpecProblem
@@ -148,7 +149,7 @@ def _misspecified(
     is_usable = succeeded_at is not None and (source.max_staleness_s is None or left is not None)
     is_placing = not any(problem.path.startswith(_PLACING) for problem in outcome.problems)
     keeps = options.keep_profile_while_stale and is_usable and is_placing
-    kept = "profiles are kept (keep-profile-while-stale); " if keeps else ""
+    kept = f"{KEPT}; " if keeps else ""
     conditions = (
         Condition("Ready", "False", "InvalidSpec", f"{kept}{message}"),
         Condition("Valid", "False", "InvalidSpec", message),
@@ -172,7 +173,7 @@ def _failed(
     if left is None:
         ready = Condition("Ready", "False", "Expired", "the last revision is older than maxStaleness")
         return Judgement((ready, valid, _NO_CONFLICT), removes=True, requeue_s=source.poll_interval_s)
-    kept = "; profiles are kept (keep-profile-while-stale)" if options.keep_profile_while_stale else ""
+    kept = f"; {KEPT}" if options.keep_profile_while_stale else ""
     ready = Condition("Ready", "False", "Stale", f"the last revision is in use {expiry}{kept}")
     return Judgement((ready, valid, _NO_CONFLICT), requeue_s=min(left, source.poll_interval_s or left))
 
