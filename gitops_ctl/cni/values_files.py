@@ -87,6 +87,17 @@ class Repository:
             if file.endswith(YAML_SUFFIXES) and _is_marked(self._files[file], deploying=deploying):
                 yield from self.documents(file)
 
+    def naming(self, *words: str) -> Iterator[Document]:
+        """The documents of all YAML files that hold each of the words, marked or not."""
+        wanted = [word.encode(errors="replace") for word in words]
+        for file in self.paths:
+            if file.endswith(YAML_SUFFIXES) and all(word in self._files[file] for word in wanted):
+                yield from self.documents(file)
+
+    def objects(self, kind: str, name: str) -> list[Document]:
+        """All objects of that kind and name."""
+        return [one for one in self.naming(kind, name) if (one.kind, one.name) == (kind, name)]
+
     def value(self, file: str, document: int, pointer: str, inner: tuple[Inner, ...] = ()) -> Found:
         """The value at a place of a file that is there.
 

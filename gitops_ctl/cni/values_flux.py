@@ -5,9 +5,11 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from gitops_ctl.cni.values_charts import Umbrella, is_kustomization, umbrella_values
-from gitops_ctl.cni.values_files import Document, Repository, beside, folder_of, inside
+from gitops_ctl.cni.values_files import Document, Repository, beside, inside
 from gitops_ctl.cni.values_layers import below, file_layer, is_cilium
+from gitops_ctl.cni.values_near import meant_by
 from gitops_ctl.cni.values_places import Deployment, Layer
+from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at, text_at
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.splice import Inner, SpliceRefused, documents_in
@@ -48,23 +50,27 @@ def _chart(repository: Repository, document: Document, umbrellas: Mapping[str, U
         return _Chart(umbrella.version, umbrella)
     if name:
         return _Chart(text_at(spec, "version")) if is_cilium(name) else None
-    reference = text_at(document.tree, "spec", "chartRef", "name")
-    return _referenced(repository, reference) if reference else None
+    reference = object_at(document.tree, "spec", "chartRef")
+    return _referenced(repository, document, reference) if text_at(reference, "name") else None
 
 
-def _referenced(repository: Repository, reference: str) -> _Chart | None:
-    """The chart behind an OCIRepository or HelmChart; by its name when the object is not in the repository."""
-    for document in repository.marked():
-        if document.name != reference:
-            continue
-        if document.kind == "OCIRepository":
-            ref = object_at(document.tree, "spec", "ref")
-            version = text_at(ref, "tag") or text_at(ref, "semver")
-            return _Chart(version) if is_cilium(text_at(document.tree, "spec", "url")) else None
-        if document.kind == "HelmChart":
-            spec = object_at(document.tree, "spec")
-            return _Chart(text_at(spec, "version")) if is_cilium(text_at(spec, "chart")) else None
-    return _Chart("") if is_cilium(reference) else None
+def _referenced(repository: Repository, release: Document, reference: JsonObject) -> _Chart | None:
+    """The chart behind an OCIRepository or HelmChart; by its name when the object is not in the repository.
+
+    Where several could be meant and they differ, the version is not known.
+    """
+    charts = {_chart_of(one.document) for one in meant_by(repository, release, reference)}
+    if not charts:
+        return _Chart("") if is_cilium(text_at(reference, "name")) else None
+    return charts.pop() if len(charts) == 1 else _Chart("")
+
+
+def _chart_of(source: Document) -> _Chart | None:
+    spec = object_at(source.tree, "spec")
+    if source.kind == "OCIRepository":
+        version = text_at(spec, "ref", "tag") or text_at(spec, "ref", "semver")
+        return _Chart(version) if is_cilium(text_at(spec, "url")) else None
+    return _Chart(text_at(spec, "version")) if is_cilium(text_at(spec, "chart")) else None
 
 
 def _release(repository: Repository, document: Document, chart: _Chart) -> Deployment:
@@ -106,32 +112,17 @@ def _values_from(repository: Repository, release: Document, source: JsonObject) 
         return replace(closed, closed="TargetPath", closed_text=sentence, preferred=False)
     if kind != "ConfigMap":
         return replace(closed, closed_text=f"{what} cannot be read from Git", preferred=False)
-    generated = _generated(repository, release, name)
-    if len(generated) > 1:
-        files = ", ".join(sorted(document.file for document, _ in generated))
-        return replace(closed, closed="SeveralGenerators", closed_text=f"{name} is generated in {files}")
-    if generated:
-        return _from_generator(repository, *generated[0], key=key, what=what)
-    for document in repository.marked():
-        if document.kind == "ConfigMap" and document.name == name:
-            pointer = pointer_of(("data", key))
-            return Layer("C", document.file, what, document.place, pointer, inner=(Inner(0, ""),))
-    return closed
-
-
-def _generated(repository: Repository, release: Document, name: str) -> list[tuple[Document, JsonObject]]:
-    """Generators of that ConfigMap: those nearest above the release, else all."""
-    found = [
-        (document, generator)
-        for document in repository.marked()
-        if is_kustomization(document)
-        for generator in objects_at(document.tree, "configMapGenerator")
-        if text_at(generator, "name") == name
-    ]
-    folder = f"{folder_of(release.file)}/"
-    above = [one for one in found if folder.startswith(f"{folder_of(one[0].file)}/".lstrip("/"))]
-    deepest = max((len(folder_of(document.file)) for document, _ in above), default=0)
-    return [one for one in above if len(folder_of(one[0].file)) == deepest] or found
+    found = meant_by(repository, release, source)
+    if len(found) > 1:
+        files = listed(sorted(one.document.file for one in found))
+        sentence = f"ConfigMap {name} is made in {files}, and it is not known which of them the release gets"
+        return replace(closed, closed="SeveralGenerators", closed_text=sentence)
+    if not found:
+        return closed
+    document, generator = found[0].document, found[0].generator
+    if generator is not None:
+        return _from_generator(repository, document, generator, key=key, what=what)
+    return Layer("C", document.file, what, document.place, pointer_of(("data", key)), inner=(Inner(0, ""),))
 
 
 def _from_generator(repository: Repository, document: Document, generator: JsonObject, *, key: str, what: str) -> Layer:
