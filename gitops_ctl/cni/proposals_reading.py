@@ -79,6 +79,8 @@ class ProposalDesk:
         return None
 
     async def _values(self, cluster: Cluster, operation: Operation, observed: Observed) -> JsonObject | None:
+        if observed.cilium is None:
+            return None  # which host is kept is not known now; a proposal that was made stays as it is
         found, clock = await self._search(cluster, operation, observed), operation.state.clock("await-cni")
         if found.plan is None or not found.plan.edits or clock is None:
             return None
@@ -114,6 +116,7 @@ class ProposalDesk:
             kube_prism_port=prism_port(observed),
             roll_out_pods=asks_roll_out(observed.cilium),
             chart_version=(observed.cilium.version or None) if observed.cilium is not None else None,
+            live_host=observed.cilium.service_host if observed.cilium is not None else None,
         )
         commit, opened = self._revision(cluster.key.namespace, source)
         asked = (commit, locator, wanted)

@@ -101,7 +101,10 @@ class _Planner:
         target, why = self._target(deployment, layers)
         changes, kept = wanted_changes(layers, self._wanted, target)
         edits = [(layer.file, edit) for layer, values in changes.items() for edit in self._edits(layers, layer, values)]
-        edits += [pair for file in self._locator.also_sets for pair in self._same_in(file)]
+        for file in self._locator.also_sets:
+            same, said = self._same_in(file)
+            edits += same
+            kept += said
         notes = self._require_possible(edits)
         warnings = [*deployment.warnings, *self._warnings(deployment, layers, target), *kept, *notes]
         by_hand = f"{self._wanted.by_hand()}, in {target.what}"
@@ -200,14 +203,14 @@ class _Planner:
             raise self._refused(word, sentence, subject=layer.file)
         return layers.edits(layer, values)
 
-    def _same_in(self, file: str) -> list[tuple[str, Edit]]:
-        """The same values in another file that the locator names."""
+    def _same_in(self, file: str) -> tuple[list[tuple[str, Edit]], list[str]]:
+        """The same values in another file that the locator names, with the notes about them."""
         layer = file_layer(self._repository, file, shape="A", what=file)
         if layer.closed:
             raise self._refused(layer.closed, layer.closed_text, subject=file)
         layers = Layers(self._repository, Deployment("values file", "", file, 0, (layer,)))
-        changes, _ = wanted_changes(layers, self._wanted, layer)
-        return [(file, edit) for one, values in changes.items() for edit in layers.edits(one, values)]
+        changes, notes = wanted_changes(layers, self._wanted, layer)
+        return [(file, edit) for one, values in changes.items() for edit in layers.edits(one, values)], notes
 
     def _require_possible(self, edits: Sequence[tuple[str, Edit]]) -> list[str]:
         """Make the edits on the files that were given; what they change stays here."""

@@ -29,18 +29,25 @@ class Wanted:
         kube_prism_port: of the machines.
         roll_out_pods: whether agents would not restart by themselves: the live pod template has no checksum.
         chart_version: live version, used where Git does not tell one.
+        live_host: where the agents look for the API server; empty when they are told none, None when nobody looked.
     """
 
     target: Literal["enabled", "replaced"]
     kube_prism_port: int = 7445
     roll_out_pods: bool = True
     chart_version: str | None = None
+    live_host: str | None = None
+
+    @property
+    def sets_host(self) -> bool:
+        """A host that works is kept with its port, wherever it comes from: the preflight has asked about that one only."""
+        return self.target == "replaced" and not self.live_host
 
     @property
     def values(self) -> Mapping[str, JsonScalar]:
         """Key to value, in the order in which they are written."""
         found: dict[str, JsonScalar] = {KEY: self.target == "replaced"}
-        if self.target == "replaced":
+        if self.sets_host:
             found |= {HOST: "localhost", PORT: self.kube_prism_port}
         if self.roll_out_pods:
             found[ROLL_OUT] = True
@@ -80,12 +87,14 @@ class Layers:
     """The layers of one deployment with what they set.
 
     Attributes:
+        title: of the deployment.
         closed: layers that cannot be read from here, with the reason word and sentence, by their place in the order.
     """
 
     def __init__(self, repository: Repository, deployment: Deployment) -> None:
         self._repository = repository
         self._layers = deployment.layers
+        self.title = deployment.title
         self.closed: dict[int, tuple[str, str]] = {}
         self._set: dict[str, list[tuple[int, Found]]] = {}
         for place, layer in enumerate(self._layers):
@@ -94,6 +103,17 @@ class Layers:
     def setters(self, key: str) -> list[Setting]:
         """Who sets a key, the one that wins first."""
         return [Setting(self._layers[place], value) for place, value in self._set.get(key, ())]
+
+    @property
+    def has_host(self) -> bool:
+        """Whether the layer that wins names an address of the API server."""
+        hosts = self.setters(HOST)
+        return bool(hosts) and hosts[0].value not in (None, "")
+
+    def hidden_below(self, layer: Layer) -> list[str]:
+        """Sentences about layers that cannot be read, and whose values `layer` would override."""
+        place = self._layers.index(layer)
+        return [sentence for other, (_, sentence) in self.closed.items() if other > place]
 
     def hidden_above(self, layer: Layer) -> list[str]:
         """Sentences about layers that would win over `layer`, if they set the key, and cannot be read."""
@@ -196,7 +216,7 @@ class Layers:
 def wanted_changes(
     layers: Layers, wanted: Wanted, target: Layer
 ) -> tuple[dict[Layer, dict[str, JsonScalar]], list[str]]:
-    """Which layer must set what, and what is kept as it is; `target` is the layer of the main key."""
+    """Which layer must set what, and notes about host and port; `target` is the layer of the main key."""
     changes: dict[Layer, dict[str, JsonScalar]] = {}
     kept: list[str] = []
     for key, value in wanted.values.items():
@@ -206,14 +226,25 @@ def wanted_changes(
             continue
         layer = setters[0].layer if setters and key != KEY else target
         changes.setdefault(layer, {})[key] = value
-    return changes, kept
+    return changes, kept + _about_host(layers, wanted, changes)
+
+
+def _about_host(layers: Layers, wanted: Wanted, changes: Mapping[Layer, Mapping[str, JsonScalar]]) -> list[str]:
+    """What a person must check where the files do not show the host."""
+    if wanted.target != "replaced" or layers.has_host:
+        return []
+    if wanted.live_host:
+        return [f"the live {HOST} {wanted.live_host} is kept; {layers.title} does not show it: see that it is set"]
+    written = [layer for layer, values in changes.items() if HOST in values and wanted.live_host is None]
+    hidden = [sentence for layer in written for sentence in layers.hidden_below(layer)]
+    return [f"{sentence}; if it sets {HOST}, leave {HOST} and {PORT} out: they would win" for sentence in hidden]
 
 
 def _keeps_host(layers: Layers, key: str, kept: list[str]) -> bool:
     """An address that works stays, and its port with it; what is substituted later is said of either."""
-    hosts, found = layers.setters(HOST), layers.setters(key)
-    if not hosts or hosts[0].value in (None, ""):
+    if not layers.has_host:
         return False
+    found = layers.setters(key)
     value = found[0].value if found else ABSENT
     is_substituted = isinstance(value, str) and "${" in value
     if key == HOST or is_substituted:

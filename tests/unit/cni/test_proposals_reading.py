@@ -131,6 +131,22 @@ async def test_values_that_are_found_become_a_proposal_with_exactly_their_edits(
     assert tree["spec"]["expires"] == "2026-03-02T08:00:20Z"
 
 
+def with_cilium(operation: Operation, **seen: Any) -> Operation:
+    before = observed(operation)
+    return replace(operation, observed=replace(before, cilium=replace(before.cilium, **seen)))
+
+
+async def test_the_proposal_does_not_move_agents_from_their_live_host_to_kube_prism(repository: Repository) -> None:
+    await repository.source()
+    repository.push({"net/cni.yaml": VALUES})
+    bench, cluster, operation = waiting()
+    operation = with_cilium(operation, service_host="192.0.2.10")
+    tree: Any = await repository.desk.wanted(cluster, operation, bench.authority)
+    assert [change["pointer"] for change in tree["spec"]["changes"]] == ["/kubeProxyReplacement"]
+    unread = replace(operation, observed=replace(observed(operation), cilium=None))
+    assert await repository.desk.wanted(cluster, unread, bench.authority) is None
+
+
 async def test_values_that_are_right_already_ask_for_nothing(repository: Repository) -> None:
     await repository.source()
     repository.push({"net/cni.yaml": "kubeProxyReplacement: true\nk8sServiceHost: localhost\nk8sServicePort: 7445\n"})

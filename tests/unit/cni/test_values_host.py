@@ -1,0 +1,44 @@
+"""An address of the API server that works is kept, wherever it comes from (cni-switch.md, sections 6.4 and 11)."""
+
+import pytest
+
+from gitops_ctl.cni.values import Wanted
+from tests.support.values import files, planned
+
+OVER_A_SECRET = files(
+    """
+    === release.yaml
+    kind: HelmRelease
+    metadata: {name: cilium}
+    spec:
+      chart: {spec: {chart: cilium, version: 1.18.3}}
+      valuesFrom: [{kind: Secret, name: hidden}]
+      values:
+        kubeProxyReplacement: false
+    """
+)
+
+
+def keys(wanted: Wanted) -> list[str]:
+    return [edit.pointer.rpartition("/")[2] for _, edit in planned(OVER_A_SECRET, wanted).edits]
+
+
+@pytest.mark.parametrize("host", ["192.0.2.10", "localhost"])
+def test_a_live_host_that_git_does_not_show_is_kept_with_its_port(host: str) -> None:
+    wanted = Wanted("replaced", live_host=host)
+    assert keys(wanted) == ["kubeProxyReplacement", "rollOutCiliumPods"]
+    assert any(f"the live k8sServiceHost {host} is kept" in one for one in planned(OVER_A_SECRET, wanted).warnings)
+
+
+def test_a_copy_that_gets_no_host_is_named() -> None:
+    repository = {**OVER_A_SECRET, "boot.yaml": b"kubeProxyReplacement: false\n"}
+    plan = planned(repository, Wanted("replaced", live_host="192.0.2.10"), also_sets=("boot.yaml",))
+    assert any("boot.yaml does not show it" in one for one in plan.warnings)
+
+
+@pytest.mark.parametrize(("live", "is_said"), [(None, True), ("", False)], ids=["offline", "the agents have none"])
+def test_a_host_over_a_place_that_cannot_be_read_is_said_when_nobody_looked(live: str | None, is_said: bool) -> None:
+    wanted = Wanted("replaced", live_host=live)
+    assert "k8sServiceHost" in keys(wanted)
+    note = "Secret hidden cannot be read from Git; if it sets k8sServiceHost, leave"
+    assert any(note in one for one in planned(OVER_A_SECRET, wanted).warnings) is is_said
