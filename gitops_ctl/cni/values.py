@@ -91,13 +91,15 @@ class _Planner:
         self._locator = locator
         self._wanted = wanted
         self._search = search(repository)
+        self._has_host = False
 
     def plan(self) -> ValuesPlan:
         deployment = self._choose()
+        layers = Layers(self._repository, deployment)
+        self._has_host = layers.has_host
         if deployment.refusal[0]:
             raise self._refused(*deployment.refusal, subject=deployment.file, extra=deployment.warnings)
         self._require_new_chart(deployment)
-        layers = Layers(self._repository, deployment)
         target, why = self._target(deployment, layers)
         changes, kept = wanted_changes(layers, self._wanted, target)
         edits = [(layer.file, edit) for layer, values in changes.items() for edit in self._edits(layers, layer, values)]
@@ -107,7 +109,7 @@ class _Planner:
             kept += said
         notes = self._require_possible(edits)
         warnings = [*deployment.warnings, *self._warnings(deployment, layers, target), *kept, *notes]
-        by_hand = f"{self._wanted.by_hand()}, in {target.what}"
+        by_hand = f"{self._wanted.by_hand(has_host=self._has_host)}, in {target.what}"
         place = self._place(target)
         return ValuesPlan(target.shape, place, tuple(edits), why, by_hand, tuple(dict.fromkeys(warnings)))
 
@@ -179,7 +181,7 @@ class _Planner:
         if version is not None and version < OLDEST_CHART:
             written = deployment.version or self._wanted.chart_version
             message = f"the chart is {written}: before 1.14 it takes other words than true and false"
-            by_hand = self._wanted.by_hand(old_chart=True)
+            by_hand = self._wanted.by_hand(old_chart=True, has_host=self._has_host)
             raise ValuesRefused("ChartTooOld", message, by_hand=by_hand, subject=deployment.file)
 
     def _target(self, deployment: Deployment, layers: Layers) -> tuple[Layer, str]:
@@ -255,6 +257,6 @@ class _Planner:
     def _refused(
         self, why: str, message: str, *, subject: str = "", candidates: Sequence[str] = (), extra: Sequence[str] = ()
     ) -> ValuesRefused:
-        by_hand = f"{self._wanted.by_hand()}, in the Helm values of Cilium"
+        by_hand = f"{self._wanted.by_hand(has_host=self._has_host)}, in the Helm values of Cilium"
         message = "; ".join((message, *extra))
         return ValuesRefused(why, message, by_hand=by_hand, subject=subject, candidates=candidates)

@@ -53,12 +53,12 @@ class Wanted:
             found[ROLL_OUT] = True
         return found
 
-    def by_hand(self, *, old_chart: bool = False) -> str:
-        """The values for a person, in one sentence without its full stop."""
+    def by_hand(self, *, old_chart: bool = False, has_host: bool = False) -> str:
+        """The values for a person, in one sentence without its full stop; `has_host`: Git names one, which is kept."""
         replaced = self.target == "replaced"
         value = ("strict" if replaced else "disabled") if old_chart else token(replaced)
         text = f"set {KEY}: {value}"
-        if replaced:
+        if self.sets_host and not has_host:
             text += f", with {HOST}: localhost and {PORT}: {self.kube_prism_port}"
         return f"{text}, and {ROLL_OUT}: true so that the agents restart" if self.roll_out_pods else text
 

@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.cni.values import Wanted
-from tests.support.values import files, planned
+from tests.support.values import files, planned, refused
 
 OVER_A_SECRET = files(
     """
@@ -42,3 +42,17 @@ def test_a_host_over_a_place_that_cannot_be_read_is_said_when_nobody_looked(live
     assert "k8sServiceHost" in keys(wanted)
     note = "Secret hidden cannot be read from Git; if it sets k8sServiceHost, leave"
     assert any(note in one for one in planned(OVER_A_SECRET, wanted).warnings) is is_said
+
+
+@pytest.mark.parametrize(
+    ("host", "live"), [(b"    k8sServiceHost: 192.0.2.10\n", None), (b"", "192.0.2.10")], ids=["in Git", "live"]
+)
+def test_a_person_is_not_told_to_set_a_host_that_is_kept(host: bytes, live: str | None) -> None:
+    text = OVER_A_SECRET["release.yaml"].replace(b"  values:\n", b"  values:\n" + host)
+    wanted = Wanted("replaced", live_host=live)
+    told = [
+        planned({"release.yaml": text}, wanted).by_hand,
+        refused({"release.yaml": text.replace(b"1.18.3", b"1.13.0")}, wanted).by_hand,
+        refused({"release.yaml": text.replace(b"false", b"&off false")}, wanted).by_hand,
+    ]
+    assert all("kubeProxyReplacement" in one and "k8sService" not in one for one in told)
