@@ -14,7 +14,7 @@ from gitops_ctl.cni.authority import CONSENT
 from gitops_ctl.cni.messages import Place, asks_roll_out, prism_port
 from gitops_ctl.cni.model import Authority, Cluster, Observed, Operation, Phase
 from gitops_ctl.cni.proposals import cleanup_proposal, values_proposal, wants_cleanup
-from gitops_ctl.cni.values import Locator, ValuesPlan, ValuesRefused, Wanted, plan_values
+from gitops_ctl.cni.values import Locator, Origin, ValuesPlan, ValuesRefused, Wanted, plan_values
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
@@ -119,7 +119,7 @@ class ProposalDesk:
             live_host=observed.cilium.service_host if observed.cilium is not None else None,
         )
         commit, opened = self._revision(cluster.key.namespace, source)
-        asked = (commit, locator, wanted)
+        asked = (commit, locator, wanted, _origin(source))
         known = self._searched.get(operation.uid)
         if known is None or known[0] != asked:
             found = await asyncio.to_thread(self._plan, opened, commit, source, Locator.of(locator), wanted)
@@ -131,7 +131,7 @@ class ProposalDesk:
     def _plan(self, opened: Open, commit: str, source: JsonObject, locator: Locator, wanted: Wanted) -> _Found:
         name, url = text_at(source, "metadata", "name"), text_at(source, "spec", "url")
         try:
-            plan = plan_values(self._files(opened, commit), locator=locator, wanted=wanted)
+            plan = plan_values(self._files(opened, commit), locator=locator, wanted=wanted, origin=_origin(source))
         except ValuesRefused as error:
             text = f"{error.reason}: {error.message}; {error.by_hand}"
             more = "; ".join(error.candidates)
@@ -181,6 +181,10 @@ class ProposalDesk:
         if not names:
             return Place("the inline-manifest entry of the user-owned TalosConfigPatch", "none of them names Cilium")
         return Place(f"the inline-manifest entry of TalosConfigPatch {', '.join(names)}")
+
+
+def _origin(source: JsonObject) -> Origin:
+    return Origin(text_at(source, "spec", "url"), text_at(source, "spec", "ref", "branch"))
 
 
 def _document_of(data: bytes, cluster: Cluster) -> int | None:

@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.cni.values_argo import find_argo
 from gitops_ctl.cni.values_charts import find_kustomize, find_umbrellas, find_wrapped
-from gitops_ctl.cni.values_files import Repository
+from gitops_ctl.cni.values_files import Origin, Repository
 from gitops_ctl.cni.values_flux import find_flux
 from gitops_ctl.cni.values_layers import file_layer
 from gitops_ctl.cni.values_places import Deployment, Layer, Locator, Place, Search, ValuesRefused
@@ -25,7 +25,7 @@ _TELLING: Final = frozenset(
 )
 """Keys that only values of Cilium have."""
 
-__all__ = ["Locator", "Place", "ValuesPlan", "ValuesRefused", "Wanted", "plan_values"]
+__all__ = ["Locator", "Origin", "Place", "ValuesPlan", "ValuesRefused", "Wanted", "plan_values"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,16 +49,19 @@ class ValuesPlan:
     warnings: tuple[str, ...] = ()
 
 
-def plan_values(files: Mapping[str, bytes], *, locator: Locator | None, wanted: Wanted) -> ValuesPlan:
+def plan_values(
+    files: Mapping[str, bytes], *, locator: Locator | None, wanted: Wanted, origin: Origin | None = None
+) -> ValuesPlan:
     """Find the place and the edits.
 
     Args:
         files: by path relative to the root of the repository; symlinks left out.
+        origin: of the files; None offline.
 
     Raises:
         ValuesRefused: there is no such place, or it cannot be edited.
     """
-    repository = Repository(files)
+    repository = Repository(files, origin)
     planner = _Planner(repository, locator or Locator(), wanted)
     return planner.plan()
 
@@ -108,6 +111,7 @@ class _Planner:
             edits += same
             kept += said
         notes = self._require_possible(edits)
+        notes += [layer.note for layer in (target, *changes) if layer.note]
         warnings = [*deployment.warnings, *self._warnings(deployment, layers, target), *kept, *notes]
         by_hand = f"{self._wanted.by_hand(has_host=self._has_host)}, in {target.what}"
         place = self._place(target)

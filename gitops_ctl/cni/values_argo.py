@@ -1,17 +1,15 @@
 """Values of an Argo CD Application: parameters, inline values and value files (cni-switch.md, shapes D to G and K)."""
 
-import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 
 from gitops_ctl.cni.values_charts import Umbrella, umbrella_values
 from gitops_ctl.cni.values_files import Document, Repository, inside
-from gitops_ctl.cni.values_layers import below, file_layer, is_cilium
+from gitops_ctl.cni.values_layers import below, file_layer, is_cilium, taken_from
 from gitops_ctl.cni.values_places import Deployment, Layer
 from gitops_ctl.core.jsonvalue import JsonObject, list_at, object_at, objects_at, text_at
+from gitops_ctl.core.redact import redact_text
 from gitops_ctl.documents.splice import Inner
-
-_PINNED = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}|v?[0-9]+(\.[0-9]+)+.*|refs/tags/.*")
 
 
 def find_argo(repository: Repository, umbrellas: Mapping[str, Umbrella]) -> list[Deployment]:
@@ -72,7 +70,7 @@ class _Layers:
         files = [path for path in list_at(helm, "valueFiles") if isinstance(path, str)]
         layers += [self._file(path, source, prefix) for path in reversed(files)]
         if umbrella is not None:
-            layers.append(_pinned(umbrella_values(self._repository, umbrella), source))
+            layers.append(self._taken(umbrella_values(self._repository, umbrella), source))
         if not any(layer.preferred for layer in layers):
             layers.append(self._layer("E", f"{at}/helm/valuesObject", "helm.valuesObject"))
         return layers
@@ -103,22 +101,16 @@ class _Layers:
             if named is None:
                 return Layer(shape, "", path, closed="RefMissing", closed_text=f"no source has the ref {ref}")
             layer = file_layer(self._repository, inside("", rest), shape=shape, what=rest, prefix=prefix)
-            if layer.closed == "FileMissing":
-                sentence = f"{rest} is in another repository, {text_at(named, 'repoURL')}"
+            if layer.closed == "FileMissing" and self._repository.origin is None:
+                sentence = f"{rest} is in another repository, {redact_text(text_at(named, 'repoURL'))}"
                 return replace(layer, closed="OtherRepository", closed_text=sentence)
-            return _pinned(layer, named)
+            return self._taken(layer, named)
         if "chart" in source or "://" in path:
             sentence = f"{path} comes with the chart"
             return Layer(shape, "", path, closed="InsideChart", closed_text=sentence, preferred=False)
         file = inside("", path[1:]) if path.startswith("/") else inside(text_at(source, "path"), path)
-        return _pinned(file_layer(self._repository, file, shape=shape, what=file or path, prefix=prefix), source)
+        return self._taken(file_layer(self._repository, file, shape=shape, what=file or path, prefix=prefix), source)
 
-
-def _pinned(layer: Layer, source: JsonObject) -> Layer:
-    """A file that is taken at a tag or a commit is not changed by a pull request to a branch."""
-    revision = text_at(source, "targetRevision")
-    is_artifact = text_at(source, "repoURL").startswith("oci://")
-    if layer.closed or not (is_artifact or _PINNED.fullmatch(revision)):
-        return layer
-    sentence = f"{layer.what} is taken at {revision}, which a pull request to a branch does not change"
-    return replace(layer, closed="PinnedSource", closed_text=sentence)
+    def _taken(self, layer: Layer, source: JsonObject) -> Layer:
+        url, revision = text_at(source, "repoURL"), text_at(source, "targetRevision")
+        return taken_from(self._repository, layer, url=url, revision=revision)

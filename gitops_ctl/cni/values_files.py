@@ -47,10 +47,19 @@ class Document:
         return head if slash else ""
 
 
-class Repository:
-    """Files by path, relative to the root.  Nothing is read from disk here."""
+@dataclass(frozen=True, slots=True)
+class Origin:
+    """Where the files come from; `branch` is empty where a tag is followed."""
 
-    def __init__(self, files: Mapping[str, bytes]) -> None:
+    url: str
+    branch: str
+
+
+class Repository:
+    """Files by path, relative to the root; `origin` is None where nobody tells it.  Nothing is read from disk here."""
+
+    def __init__(self, files: Mapping[str, bytes], origin: Origin | None = None) -> None:
+        self.origin = origin
         self._files = files
         self._texts: dict[str, OpenText] = {}
         self._read: dict[str, tuple[Document, ...]] = {}

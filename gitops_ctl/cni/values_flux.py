@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 
 from gitops_ctl.cni.values_charts import Umbrella, is_kustomization, umbrella_values
 from gitops_ctl.cni.values_files import Document, Repository, beside, inside
-from gitops_ctl.cni.values_layers import below, file_layer, is_cilium
+from gitops_ctl.cni.values_layers import below, file_layer, is_cilium, taken_from
 from gitops_ctl.cni.values_near import meant_by
 from gitops_ctl.cni.values_places import Deployment, Layer
 from gitops_ctl.core.conditions import listed
@@ -81,7 +81,7 @@ def _release(repository: Repository, document: Document, chart: _Chart) -> Deplo
     layers = [below(replace(inline, preferred=has_inline or not sources), chart.prefix)]
     layers += [below(_values_from(repository, document, source), chart.prefix) for source in reversed(sources)]
     if chart.umbrella is not None:
-        layers += _umbrella_files(repository, document, chart.umbrella)
+        layers += [_taken(repository, document, one) for one in _umbrella_files(repository, document, chart.umbrella)]
     return Deployment(
         "HelmRelease",
         document.name,
@@ -100,6 +100,18 @@ def _umbrella_files(repository: Repository, document: Document, umbrella: Umbrel
         return [umbrella_values(repository, umbrella)]
     paths = [inside("", file) for file in reversed(files)]
     return [file_layer(repository, path, shape="I", what=path, prefix=umbrella.key) for path in paths]
+
+
+def _taken(repository: Repository, release: Document, layer: Layer) -> Layer:
+    """A file of the chart as the GitRepository of the release gives it, where that object is known."""
+    found = meant_by(repository, release, object_at(release.tree, "spec", "chart", "spec", "sourceRef"))
+    if len(found) != 1 or found[0].document.kind != "GitRepository":
+        return layer
+    spec = object_at(found[0].document.tree, "spec")
+    ref = object_at(spec, "ref")
+    tag = text_at(ref, "semver") or text_at(ref, "tag")
+    revision = text_at(ref, "commit") or text_at(ref, "name") or (f"refs/tags/{tag}" if tag else text_at(ref, "branch"))
+    return taken_from(repository, layer, url=text_at(spec, "url"), revision=revision)
 
 
 def _values_from(repository: Repository, release: Document, source: JsonObject) -> Layer:

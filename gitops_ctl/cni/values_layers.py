@@ -1,14 +1,18 @@
 """Layers that stand in a file of their own, for every tool alike (cni-switch.md, section 12.4)."""
 
+import re
 from dataclasses import replace
 
 from gitops_ctl.cni.values_files import Repository
 from gitops_ctl.cni.values_places import Layer
+from gitops_ctl.core.redact import redact_text
 from gitops_ctl.documents.pointer import pointer_of, steps_of
 from gitops_ctl.documents.splice import Inner
 
 TEMPLATE_SUFFIXES = (".gotmpl", ".j2", ".jinja", ".jinja2", ".tpl", ".tftpl", ".tmpl")
 CHART = "cilium"
+_PINNED = re.compile(r"[0-9a-f]{40}|[0-9a-f]{64}|v?[0-9]+(\.[0-9]+)+.*|refs/tags/.*")
+_ADDRESS = re.compile(r"[a-z+]+://(?:[^@/]*@)?([^/]*?)(?::[0-9]+)?/(.*)|(?:[^@/]*@)?([^:/]*):(.*)")
 
 
 def is_cilium(chart: str) -> bool:
@@ -33,6 +37,35 @@ def file_layer(repository: Repository, file: str, *, shape: str, what: str, pref
     if encrypted:
         return replace(layer, closed="Encrypted", closed_text=f"{file} is encrypted with SOPS")
     return layer
+
+
+def taken_from(repository: Repository, layer: Layer, *, url: str, revision: str) -> Layer:
+    """A file that a deployer takes from an address: one of the same path here may be quite another file.
+
+    The layer is closed when a pull request to the branch of this repository does not change what is deployed.
+    """
+    origin, branch = repository.origin, revision.removeprefix("refs/heads/")
+    if origin is not None and _place(url) != _place(origin.url):
+        sentence = f"{layer.what} is in another repository, {redact_text(url)}"
+        return replace(layer, closed="OtherRepository", closed_text=sentence)
+    is_followed = origin is not None and branch == origin.branch != ""
+    if url.startswith("oci://") or (_PINNED.fullmatch(revision) and not is_followed):
+        sentence = f"{layer.what} is taken at {revision}, which a pull request to a branch does not change"
+        return layer if layer.closed else replace(layer, closed="PinnedSource", closed_text=sentence)
+    if origin is None:
+        taken = f"{layer.what} is taken from {redact_text(url)} at {revision or 'HEAD'}"
+        return replace(layer, note=f"{taken}: see that this checkout is that repository and branch")
+    if origin.branch and branch not in ("", "HEAD", origin.branch):
+        sentence = f"{layer.what} is taken from the branch {branch}, and the source follows {origin.branch}"
+        return replace(layer, closed="OtherBranch", closed_text=sentence)
+    return layer
+
+
+def _place(url: str) -> str:
+    """Host and path, the same for every spelling that deployers take: https, ssh, `user@host:path`, with or without `.git`."""
+    found = _ADDRESS.fullmatch(url.lower())
+    parts = [part.strip("/") for part in found.groups() if part] if found else [url]
+    return "/".join(parts).removesuffix(".git")
 
 
 def below(layer: Layer, prefix: str) -> Layer:

@@ -75,6 +75,7 @@ class Layer:
         closed: reason word when it cannot be edited or read from here; empty when it can.
         closed_text: the same in a sentence.
         preferred: whether missing keys may go here when no layer sets them.
+        note: what a person should know when it is edited.
     """
 
     shape: str
@@ -88,6 +89,7 @@ class Layer:
     closed: str = ""
     closed_text: str = ""
     preferred: bool = True
+    note: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -176,6 +176,26 @@ async def test_values_that_cannot_be_edited_say_why_and_what_to_set(repository: 
     assert await repository.desk.wanted(cluster, operation, bench.authority) is None
 
 
+@pytest.mark.parametrize(
+    ("name", "branch", "why"),
+    [("network", "main", ""), ("other", "main", "OtherRepository"), ("network", "x", "OtherBranch")],
+)
+async def test_address_and_branch_of_the_source_say_whether_a_value_file_is_the_deployed_one(
+    repository: Repository, name: str, branch: str, why: str
+) -> None:
+    await repository.source()
+    application = f"""apiVersion: argoproj.io/v1alpha1
+kind: Application
+spec:
+  sources:
+    - {{repoURL: "https://git.example.net/{name}", targetRevision: {branch}, ref: vals}}
+    - {{chart: cilium, helm: {{valueFiles: [$vals/net/cni.yaml]}}}}
+"""
+    repository.push({"net/cni.yaml": VALUES, "app.yaml": application})
+    _, cluster, operation = waiting(values={"sourceRef": {"name": "network"}})
+    assert (await repository.desk.place(cluster, operation, observed(operation))).why.partition(":")[0] == why
+
+
 async def test_without_a_locator_or_its_source_the_message_says_so(repository: Repository) -> None:
     _, cluster, operation = waiting(values={})
     place = await repository.desk.place(cluster, operation, observed(operation))

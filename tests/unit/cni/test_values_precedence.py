@@ -184,7 +184,7 @@ def test_parameters_alone_take_no_new_key():
     assert "+         valuesObject:" in diff(repository, plan.edits)["argo/cilium.yaml"]
 
 
-def test_a_value_file_of_another_repository_is_refused_by_its_address():
+def test_offline_a_value_file_that_is_not_here_is_refused_by_its_address():
     refusal = refused(argo("valueFiles: [$vals/elsewhere.yaml]"))
     assert refusal.reason == "OtherRepository"
     assert "elsewhere.yaml is in another repository, https://git.example.net/values" in refusal.message
