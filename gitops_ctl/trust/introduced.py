@@ -1,8 +1,9 @@
 """Builds the `Provenance` of an accepted revision: who introduced its authorising fields.
 
 A consent that is not spent yet is looked at with the eyes of the newest policy (gitops.md, sections 4.4 and 4.6): the person must
-still hold a role of the rule, the signature must still count, and where the rule asks for it somebody else must have introduced
-what the consent is about.  One that fails is listed as void, with the reason; it authorises nothing and refuses no commit.
+still hold a role of the rule, the signature must still count, as many as the rule asks for must have stood behind it, and where
+the rule asks for it somebody else must have introduced what the consent is about.  One that fails is listed as void, with the
+reason; it authorises nothing and refuses no commit.
 """
 
 from collections.abc import Iterable
@@ -134,6 +135,9 @@ class _Builder:
             return f"the policy gives the verb consent to nobody any more; {by.person} introduced it in {by.commit}"
         if not policy.holds_role(by.person, rule.roles):
             return f"{by.person}, who introduced it in {by.commit}, holds no role of {rule} any more"
+        counted = [person for person in by.judged if policy.holds_role(person, rule.roles)]
+        if len(counted) < rule.threshold:
+            return f"{rule} needs {rule.threshold} persons, and behind {by.commit} it counts {', '.join(counted)}"
         if not rule.is_distinct("consent"):
             return ""
         for field in consented_fields(kind, pointer):

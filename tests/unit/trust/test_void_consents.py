@@ -16,6 +16,7 @@ from gitops_ctl.trust.introduced import provenance_of
 from gitops_ctl.trust.kindverbs import CONFIRM_SWITCH, TALOS_CLUSTER
 from gitops_ctl.trust.provenance import Provenance
 from tests.support.trust import DEFAULT_RULES, NOW, POLICY_PATH, URL, Story, Team, person
+from tests.unit.trust.test_forge_reviews import OBJECT, answers, forged
 
 FILE = "clusters/one.yaml"
 CLUSTER = Place(FILE, ObjectId(TALOS_CLUSTER.group, TALOS_CLUSTER.kind, "demo", "one"))
@@ -120,6 +121,30 @@ def test_a_policy_without_such_a_rule_voids_it_too(story: Story, team: Team) -> 
     rules = tuple(rule for rule in DEFAULT_RULES if rule["verbs"] != ["consent"])
     story.repo.commit({POLICY_PATH: team.policy(ROLES, rules=rules)}, signer=team["adm"])
     assert "to nobody any more" in provenance(story).why_void(CLUSTER, CONFIRM_SWITCH)
+
+
+OF_TWO = ({"paths": ["clusters/**"], "verbs": ["consent"], "roles": ["approver"], "threshold": 2}, *DEFAULT_RULES)
+
+
+def test_a_raised_threshold_voids_a_consent_that_fewer_stood_behind(story: Story, team: Team) -> None:
+    agreed = story.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
+    story.repo.commit({POLICY_PATH: team.policy(ROLES, rules=OF_TWO)}, signer=team["adm"])
+    found = provenance(story)
+    assert found.of(CLUSTER, CONFIRM_SWITCH) is None
+    assert f"needs 2 persons, and behind {agreed} it counts bob" in found.why_void(CLUSTER, CONFIRM_SWITCH)
+
+
+@pytest.mark.parametrize(("approvers", "counts"), [(["bob", "cid"], True), (["bob", "ann"], False)])
+def test_reviewers_count_for_a_raised_threshold_while_they_hold_the_role(
+    tmp_path: Path, team: Team, approvers: list[str], counts: bool
+) -> None:
+    merged = forged(tmp_path / "repo", team, text=cluster("replaced", "replaced"), allowVerbs=["consent"])
+    reviews = merged.evidence(merged.by("bob"), merged.by("cid", minutes=1))
+    people = [person(name, team[name]) for name in ("ann", "bob", "cid", "adm")]
+    policy = team.policy({**ROLES, "approver": approvers}, rules=OF_TWO, people=people)
+    merged.story.repo.commit({POLICY_PATH: policy}, signer=team["adm"])
+    place = CLUSTER._replace(file=OBJECT.file)
+    assert (answers(merged.story, reviews).of(place, CONFIRM_SWITCH) is not None) is counts
 
 
 def test_a_revoked_key_ends_the_effects_and_after_a_new_root_the_consent_is_nobodys(story: Story, team: Team) -> None:
