@@ -57,6 +57,9 @@ OPEN_POLL_S: Final = 60.0
 
 REST_POLL_S: Final = 300.0
 DELETION_S: Final = 600.0
+MOVE_S: Final = 600.0
+"""How long a Proposal that names another repository waits for the forge of the former one."""
+
 LONGEST_WHY: Final = 32_000
 
 log = structlog.get_logger(__name__)
@@ -73,12 +76,14 @@ class _Memory:
         written_s: when that write was answered, on the boot clock.
         token: of the last pass.
         rejected: the token that the forge refused; nothing is tried with it again.
+        leaving_s: when the pull request in the former repository first could not be closed, on the boot clock.
     """
 
     stored: JsonObject = field(default_factory=dict)
     written_s: float = -math.inf
     token: str = ""
     rejected: str = ""
+    leaving_s: float = math.inf
 
     def wrote(self, stored: JsonObject, clock: Clock) -> None:
         """Keep what a write left."""
@@ -208,9 +213,12 @@ class ProposalController:
         """What is remembered about the repository of `source`; a pull request in the one before it is closed first."""
         before = remembered_of(proposal.status)
         here = replace(before, source=source.metadata.name, repository=repository_key(source.spec.url))
-        if before.repository in ("", here.repository):
+        is_moved = before.repository not in ("", here.repository)
+        why = await self._close_former(proposal, asked=asked, before=before, memory=memory) if is_moved else ""
+        memory.leaving_s = math.inf
+        if not is_moved:
             return here
-        if why := await self._close_former(proposal, asked=asked, before=before, memory=memory):
+        if why:
             note = (
                 f"{before.url or before.repository} is not watched any more ({why}); close what is open there by hand"
             )
@@ -218,7 +226,7 @@ class ProposalController:
         return replace(here, phase="" if here.phase == "Open" else here.phase, number=0, url="", repository_id="")
 
     async def _close_former(self, proposal: Proposal, *, asked: Asked, before: Remembered, memory: _Memory) -> str:
-        """Withdraw the change through the source that proposed it; why that will never work, empty when it is done."""
+        """Withdraw the change through the source that proposed it; why that is given up, empty when it is done."""
         if not (before.pushing or (before.head and before.phase in ("Pending", "Open"))):
             return ""
         ended = replace(asked, told=replace(asked.told, edits=()), ended="withdrawn", reopen="")
@@ -228,9 +236,13 @@ class ProposalController:
                 return "its source has another address now"
             async with self._carrier(former, proposal, asked=ended, before=before, memory=memory) as carrier:
                 await carrier.run()
-        except (LeadershipLost, InternalError, TransientError, Conflict):
+        except (LeadershipLost, InternalError):
             raise
         except GitopsError as error:
+            now_s = self._ports.clock.boot_s()
+            memory.leaving_s = min(memory.leaving_s, now_s)
+            if isinstance(error, TransientError | Conflict) and now_s - memory.leaving_s < MOVE_S:
+                raise
             return error.message
         return ""
 

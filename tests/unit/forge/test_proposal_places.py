@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.errors import Conflict, GitopsError, Unavailable
 from gitops_ctl.documents.splice import Edit, Inner
 from gitops_ctl.kube.events import EventRecorder
 from tests.support.forge_fake import FakeForge
@@ -60,6 +60,26 @@ async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops
         await lab.admin.patch_merge(lab.path("gitsources", "network"), {"spec": {"url": second.remote.url}})
     await until(second.open)
     assert lab.forge.pulls[1].url in told["LeftBehind"]
+
+
+@pytest.mark.parametrize("error", [Unavailable, Conflict])
+async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
+    lab: Tenant, error: type[GitopsError], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    second, told = await second_repository(lab), {}
+    monkeypatch.setattr(EventRecorder, "emit", lambda *_, reason, note, **__: told.update({reason: note}))
+
+    def away(call: str, _when: str) -> None:
+        if call == "close":
+            raise error("the forge is away")
+
+    lab.forge.point = away
+    await lab.ask(source="values")
+    await until(lambda: lab.forge.calls["close"] > 1 or lab.wake())
+    assert second.pulls == {}
+    monkeypatch.setattr("gitops_ctl.forge.controller.MOVE_S", 0.5)
+    await until(lambda: second.open() or lab.wake())
+    assert f"{lab.forge.pulls[1].url} is not watched any more (the forge is away)" in told["LeftBehind"]
 
 
 async def test_what_was_merged_stays_merged_when_the_source_gets_another_address(lab: Tenant) -> None:
