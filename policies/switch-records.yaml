@@ -52,7 +52,7 @@ spec:
     - name: ofWorkerInCni
       expression: "request.resource.resource == 'talosclusters' ? ['observedMode', 'observedAt'] : []"
     - name: ofManagerInCni
-      expression: "request.resource.resource == 'talosclusters' ? ['kubeProxy', 'consumedConsent', 'drift'] : []"
+      expression: "request.resource.resource == 'talosclusters' ? ['kubeProxy', 'consumedConsent', 'inheritedConsent', 'drift'] : []"
     - name: changedOfWorker
       expression: >-
         variables.ofWorker.filter(name, (name in variables.status) != (name in variables.oldStatus) ||

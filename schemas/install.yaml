@@ -1973,6 +1973,11 @@ spec:
                     - target
                     - operationUID
                     type: object
+                  inheritedConsent:
+                    maxLength: 64
+                    type: string
+                    description: Commit of the consent that stood in Git when this object was first seen, empty for none;
+                      it starts nothing.
                   drift:
                     description: What differs from the mode after the switch has ended.
                     properties:
@@ -9928,7 +9933,8 @@ spec:
   - name: ofWorkerInCni
     expression: 'request.resource.resource == ''talosclusters'' ? [''observedMode'', ''observedAt''] : []'
   - name: ofManagerInCni
-    expression: 'request.resource.resource == ''talosclusters'' ? [''kubeProxy'', ''consumedConsent'', ''drift''] : []'
+    expression: 'request.resource.resource == ''talosclusters'' ? [''kubeProxy'', ''consumedConsent'', ''inheritedConsent'',
+      ''drift''] : []'
   - name: changedOfWorker
     expression: "variables.ofWorker.filter(name, (name in variables.status) != (name in variables.oldStatus) ||\n  (name in
       variables.status && variables.status[name] != variables.oldStatus[name])) +\nvariables.ofWorkerInCni.filter(name, (name

@@ -154,6 +154,8 @@ class ClusterCniStatus(Model):
     observed_at: Timestamp | None = None
     """When that value was seen first."""
     consumed_consent: ConsumedConsent | None = None
+    inherited_consent: Annotated[str, Field(max_length=64)] | None = None
+    """Commit of the consent that stood in Git when this object was first seen, empty for none; it starts nothing."""
     drift: CniDrift | None = None
 
 

@@ -402,12 +402,13 @@ class Drift:
 
 @dataclass(frozen=True, slots=True)
 class Record:
-    """The executor's part of a TalosCluster's status; `lock` is whoever holds it."""
+    """The executor's part of a TalosCluster's status; `lock` is whoever holds it, `inherited` see `plan_start`."""
 
     mode: Mode | None = None
     consumed: Consumed | None = None
     drift: Drift | None = None
     lock: Lock | None = None
+    inherited: str | None = None
 
 
 @dataclass(frozen=True, slots=True)

@@ -30,7 +30,7 @@ from gitops_ctl.cni.model import (
     State,
     Steering,
 )
-from gitops_ctl.cni.plan_start import asked_for, unrecorded
+from gitops_ctl.cni.plan_start import asked_for, inherited_now, unrecorded
 from gitops_ctl.cni.steps import (
     REQUEST_CLOCK,
     SOMEWHERE,
@@ -121,6 +121,8 @@ def plan(world: World) -> Decision:
     cluster, operations = world.cluster, world.operations
     if cluster.deleted:
         return Decision()
+    if (inherited := inherited_now(cluster, world.authority)) is not None:
+        return Decision(record=replace(cluster.record, inherited=inherited))
     steering = world.authority.steering
     if lock.is_left_over(cluster, operations, break_lock=steering.break_lock):
         return Decision(record=replace(cluster.record, lock=None))

@@ -2,6 +2,10 @@
 
 Pure.  The field and the consent count only as the accepted revision has them; what stands in the cluster must be the same, so that a
 value that was written there by hand authorises nothing.
+
+The record of a spent consent goes with its object.  So the consent that stands in Git at the first look at an object is written down as
+inherited, and starts nothing: an earlier object of that name may have spent it.  No clock is asked: when a commit was first seen is
+forgotten with its source.
 """
 
 from collections.abc import Iterable, Sequence
@@ -15,6 +19,18 @@ _BROKEN = "LockBroken"
 def is_pending(cluster: Cluster) -> bool:
     """A switch is pending, in either direction: the consent names the spec's mode, and no switch has set that mode (section 5.2)."""
     return cluster.consent == cluster.mode.value and cluster.record.mode is not cluster.mode
+
+
+def inherited_now(cluster: Cluster, authority: Authority) -> str | None:
+    """At the first look: the commit of the consent that stands in Git, empty for none.  None when there is nothing to write down.
+
+    A void consent tells no commit, and a later policy may let it count again: the first look waits for that, or for its removal.
+    """
+    if cluster.record.inherited is not None or not authority.revision:
+        return None
+    if authority.introduced is not None:
+        return authority.introduced.commit
+    return None if authority.consent else ""
 
 
 def asked_for(cluster: Cluster, operations: Sequence[Operation], authority: Authority) -> Introduction | Problem | None:
@@ -39,7 +55,15 @@ def asked_for(cluster: Cluster, operations: Sequence[Operation], authority: Auth
         return None
     if is_spent(cluster, operations, introduced.commit):
         return _spent(introduced) if all(one.is_over for one in operations) else None
-    return introduced
+    return _inherited(introduced) if introduced.commit == cluster.record.inherited else introduced
+
+
+def _inherited(introduced: Introduction) -> Problem:
+    return Problem(
+        "ConsentMissing",
+        f"the consent that {introduced.person} gave in {introduced.commit} was there when this object was first seen, and an "
+        "earlier one may have spent it: take it out, and to switch write it again in a later commit",
+    )
 
 
 def _spent(introduced: Introduction) -> Problem:
@@ -69,6 +93,8 @@ def unrecorded(cluster: Cluster, operation: Operation, authority: Authority) -> 
         return Problem(NOT_FROM_GIT, "no consent in the accepted revision stands behind this operation")
     if consumed is not None and consumed.commit == operation.consent:
         return Problem(NOT_FROM_GIT, "the consent behind this operation was spent by another one")
+    if operation.consent == cluster.record.inherited:
+        return Problem(NOT_FROM_GIT, "the consent behind this operation was there before this TalosCluster")
     return Consumed(operation.consent, operation.target, operation.uid)
 
 

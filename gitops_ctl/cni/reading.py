@@ -87,6 +87,7 @@ def record_of(status: JsonObject) -> Record:
         lock=Lock(text_at(lock, "holder"), text_at(lock, "operationUID"), text_at(lock, "kind"), text_at(lock, "since"))
         if lock
         else None,
+        inherited=text_at(cni, "inheritedConsent") if "inheritedConsent" in cni else None,
     )
 
 

@@ -93,6 +93,8 @@ def record_tree(record: Record) -> dict[str, JsonValue]:
     if record.consumed is not None:
         used = record.consumed
         cni["consumedConsent"] = {"commit": used.commit, "target": used.target.value, "operationUID": used.uid}
+    if record.inherited is not None:
+        cni["inheritedConsent"] = record.inherited
     if record.drift is not None:
         drift = record.drift
         message = cut(drift.message, limit=MESSAGE_LIMIT)

@@ -331,6 +331,11 @@ spec:
                     - target
                     - operationUID
                     type: object
+                  inheritedConsent:
+                    maxLength: 64
+                    type: string
+                    description: Commit of the consent that stood in Git when this object was first seen, empty for none;
+                      it starts nothing.
                   drift:
                     description: What differs from the mode after the switch has ended.
                     properties:

@@ -215,6 +215,7 @@ def an_object_is_there(who: Identity, namespace: str, plural: str) -> str:
         ("talosclusters", {"lock": LOCK}, "manager"),
         ("talosclusters", {"cni": {"kubeProxy": "replaced"}}, "manager"),
         ("talosclusters", {"cni": {"consumedConsent": SPENT}}, "manager"),
+        ("talosclusters", {"cni": {"inheritedConsent": ""}}, "manager"),
         ("talosclusters", {"cni": {"observedMode": "mixed", "observedAt": MOMENT}}, "worker"),
     ],
     ids=str,

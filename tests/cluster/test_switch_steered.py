@@ -84,6 +84,10 @@ class Switch:
             await asyncio.sleep(0.2)
 
     async def begin(self) -> None:
+        async def known() -> bool:
+            return "inheritedConsent" in (await self.scene.cluster()).get("status", {}).get("cni", {})
+
+        await until(known, what="the executor has seen the cluster")
         self.world.commit({MACHINES: machines()}, by=AUTHOR)
         self.world.commit({CLUSTER: declared("replaced", consent=False)}, by=AUTHOR)
         self.world.push({CLUSTER: declared("replaced")}, by=APPROVER)
@@ -168,3 +172,20 @@ async def test_a_signed_revert_ends_the_operation_although_the_cluster_is_held_a
     await switch.scene.others_go_on()
     assert switch.live.effects == []
     assert "kubeProxy" not in (await switch.scene.cluster())["status"].get("cni", {})
+
+
+async def test_a_cluster_that_is_deleted_and_applied_again_needs_a_new_consent(switch: Switch) -> None:
+    world, api = switch.world, f"/apis/{ICHOR_API_VERSION}/namespaces/{switch.world.namespace}"
+    first = await switch.reached("AwaitingCNIChange")
+    await world.admin.delete(f"{api}/talosoperations/{first['metadata']['name']}")
+    await world.admin.delete(f"{api}/talosclusters/{NAME}")
+    await world.until_applied(world.push({MACHINES: f"# once more\n{machines()}"}, by=AUTHOR))
+
+    async def refused() -> bool:
+        return "was there when this object was first seen" in str((await switch.scene.cluster()).get("status"))
+
+    await until(refused, what="the old consent is refused")
+    assert not (await world.admin.list_all(f"{api}/talosoperations")).items
+    world.commit({CLUSTER: declared("replaced", consent=False)}, by=AUTHOR)
+    world.push({CLUSTER: declared("replaced")}, by=APPROVER)
+    await switch.reached("AwaitingCNIChange")

@@ -81,6 +81,7 @@ def _full_cluster() -> dict[str, Any]:
             "observedMode": "mixed",
             "observedAt": MOMENT,
             "consumedConsent": {"commit": COMMIT, "target": "replaced", "operationUID": "7f1c"},
+            "inheritedConsent": COMMIT,
             "drift": {"reason": "KubeProxyDrift", "message": "it came back", "since": MOMENT},
         },
         lock={"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": MOMENT},

@@ -202,7 +202,7 @@ def make_bench(
             "annotations": {ANNOTATION_CONFIRM_SWITCH: target},
         },
         "spec": {"talosconfigSecretRef": {"name": "talos"}, "cni": {"kubeProxy": target, "operation": {}}},
-        "status": {"cni": {"kubeProxy": before.value}} if before is Mode.REPLACED else {},
+        "status": {"cni": {"inheritedConsent": ""} | ({"kubeProxy": before.value} if before is Mode.REPLACED else {})},
     }
     trees = {name: machine_tree(name, role) for name, role in roles.items()}
     authority = Authority(

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from typing import Any
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, ICHOR_API_VERSION, ICHOR_GROUP
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, FIELD_MANAGER_CNI, ICHOR_API_VERSION, ICHOR_GROUP
 from gitops_ctl.cni.model import Mode
 from gitops_ctl.cni.room import Options, SwitchRoom
 from gitops_ctl.core.clock import SystemClock
@@ -16,7 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.switch_live import Live, LiveMachine
-from tests.support.switch_simulation import PLANES, SOURCE, SYNC, WORKERS, Desk, Git
+from tests.support.switch_simulation import PLANES, SOURCE, SYNC, WORKERS, Desk, Git, known_before
 from tests.support.switch_worker import ModelWorker
 from tests.support.sync_cluster import TIMING, until
 
@@ -79,8 +79,9 @@ class Plane:
         self.revisions.publish(replace(self.git.revision(), source=NamespacedName(self.namespace, SOURCE)))
 
     async def own(self) -> None:
-        """A Sync that has the cluster in its inventory."""
-        cluster: Any = await self.client.get(self.path("talosclusters", CLUSTER))
+        """A Sync that has the cluster in its inventory, and an executor that has seen it before any consent."""
+        path = self.path("talosclusters", CLUSTER)
+        cluster: Any = await self.client.apply(path, known_before(), manager=FIELD_MANAGER_CNI, subresource="status")
         spec = {"sourceRef": {"name": SOURCE}, "serviceAccountName": "applier", "path": "clusters"}
         sync: Any = await self._ours("syncs", "Sync", SYNC, spec)
         entry = {

@@ -16,6 +16,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_CONFIRM_SWITCH,
     ANNOTATION_OWNER_ID,
     API_VERSION,
+    FIELD_MANAGER_CNI,
     ICHOR_API_VERSION,
     ICHOR_GROUP,
     LABEL_OWNER,
@@ -310,6 +311,12 @@ class Worker(Process[World]):
             await asyncio.sleep(LOOK_S)
 
 
+def known_before(name: str = CLUSTER) -> Tree:
+    """The status that the executor applies when it first sees a cluster that has no consent."""
+    status = {"cni": {"inheritedConsent": ""}}
+    return {"apiVersion": ICHOR_API_VERSION, "kind": "TalosCluster", "metadata": {"name": name}, "status": status}
+
+
 def first_store(target: str) -> Snapshot:
     """A store with our definitions, the cluster in its old mode, its machines, its Sync and inventory."""
     api = ApiServer(seed=3, now=lambda: BEGIN)
@@ -326,6 +333,8 @@ def first_store(target: str) -> Snapshot:
     before = "replaced" if target == "enabled" else "enabled"
     tree = Git(before, annotated=False).document()
     cluster = send("POST", f"{API}/talosclusters", tree)
+    path = f"{API}/talosclusters/{CLUSTER}/status"
+    send("PATCH", path, known_before(), media="application/apply-patch+yaml", fieldManager=FIELD_MANAGER_CNI)
     for name, role in (dict.fromkeys(PLANES, "controlplane") | dict.fromkeys(WORKERS, "worker")).items():
         body = {
             "apiVersion": ICHOR_API_VERSION,

@@ -1,6 +1,9 @@
 """From the signed revision to an operation: consent, its single use, the lock (cni-switch.md, sections 4, 5.1, 6.1 and 6.6)."""
 
 from dataclasses import replace
+from typing import Any
+
+import pytest
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.cni.model import Introduction, Mode
@@ -88,6 +91,55 @@ def test_a_consent_that_is_introduced_anew_starts_another_operation() -> None:
     assert len(bench.operations) == 2
     assert bench.phase == "AwaitingCNIChange"
     assert bench.cluster["status"]["cni"]["consumedConsent"]["commit"] == "b" * 40
+
+
+def made_anew(bench: Bench) -> Bench:
+    """The TalosCluster is deleted with its operations, and applied again."""
+    bench.cluster["metadata"]["uid"], bench.cluster["status"] = "another-uid", {}
+    bench.operations.clear()
+    return bench
+
+
+def test_a_cluster_that_is_deleted_and_applied_again_does_not_spend_its_consent_again() -> None:
+    bench = made_anew(running(make_bench("replaced")))
+    bench.rest()
+    assert bench.operations == {}
+    assert bench.last.problem is not None
+    assert bench.last.problem.reason == "ConsentMissing"
+    assert "write it again in a later commit" in bench.last.problem.message
+    bench.authority = replace(bench.authority, introduced=Introduction("b" * 40, "network-author"))
+    bench.rest()
+    assert bench.cluster["status"]["cni"]["consumedConsent"]["commit"] == "b" * 40
+
+
+def test_a_consent_that_comes_after_the_first_look_counts() -> None:
+    bench = made_anew(make_bench("replaced"))
+    given, bench.authority = bench.authority, replace(bench.authority, consent="", introduced=None)
+    bench.rest()
+    bench.authority = given
+    running(bench)
+
+
+@pytest.mark.parametrize(
+    "hidden",
+    [{"revision": "", "consent": "", "why": "SourceNotAccepted"}, {"why_void": "no role any more"}],
+    ids=["no revision", "void"],
+)
+def test_a_consent_that_is_hidden_at_the_first_look_is_inherited_all_the_same(hidden: dict[str, Any]) -> None:
+    bench = made_anew(make_bench("replaced"))
+    given, bench.authority = bench.authority, replace(bench.authority, introduced=None, **hidden)
+    bench.rest()
+    bench.authority = given
+    bench.rest()
+    assert bench.operations == {}
+
+
+def test_an_operation_that_is_left_of_an_earlier_cluster_cannot_spend_an_inherited_consent() -> None:
+    bench = make_bench("replaced")
+    bench.round()
+    bench.cluster["status"] = {}
+    bench.rest()
+    assert (bench.phase, bench.lock) == ("Cancelled", None)
 
 
 def test_a_value_that_stands_only_in_the_cluster_authorises_nothing_and_is_reported() -> None:

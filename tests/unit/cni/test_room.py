@@ -6,7 +6,7 @@ from collections.abc import Callable, Coroutine
 from dataclasses import replace
 from typing import Any
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, ICHOR_API_VERSION
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, FIELD_MANAGER_CNI, ICHOR_API_VERSION
 from gitops_ctl.cni.authority import CONSENT
 from gitops_ctl.cni.room import Options, SwitchRoom
 from gitops_ctl.documents.collection import DocumentSet
@@ -17,7 +17,7 @@ from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.simulation_loop import BEGIN, LoopClock, run_virtually
 from tests.support.switch_live import Live, LiveMachine
-from tests.support.switch_simulation import API, NAMESPACE, SOURCE, SYNC, Desk, Git, first_store
+from tests.support.switch_simulation import API, NAMESPACE, SOURCE, SYNC, Desk, Git, first_store, known_before
 from tests.support.switch_worker import ModelWorker
 
 CLUSTERS = ("north", "south")
@@ -57,6 +57,8 @@ class Bench:
             mark = f"uid/{NAMESPACE}/{SOURCE}/{SYNC}:ichor.maesh.dev/TalosCluster:{NAMESPACE}/{name}"
             tree["metadata"]["annotations"][ANNOTATION_OWNER_ID] = mark
             made: Any = await self.client.apply(f"{API}/talosclusters/{name}", tree, manager="gitops-ctl", force=True)
+            path = f"{API}/talosclusters/{name}"
+            await self.client.apply(path, known_before(name), manager=FIELD_MANAGER_CNI, subresource="status")
             kind = {"group": "ichor.maesh.dev", "version": "v1alpha1", "kind": "TalosCluster"}
             entries.append({**kind, "namespace": NAMESPACE, "name": name, "uid": made["metadata"]["uid"]})
         machine = {
