@@ -256,11 +256,11 @@ async def _quiescent(work: Work, stage: str) -> Denial | None:
     why = seen.unrest
     if is_first and why:
         return Denial("DeviceNotQuiescent", why)
-    if seen.running == previous:
+    if previous and seen.running == previous:
         return await _unfit(work, stage, seen, is_first=is_first)
     if why:
         return Denial("DeviceNotQuiescent", why)
-    message = f"the device runs {seen.running}, and ran {previous} when the leaf began"
+    message = f"the device runs {seen.running}, and ran {previous or 'an unknown version'} when the leaf began"
     return Denial("RunningVersionChanged", message, is_final=bool(work.leaf.claims), begins_again=not work.leaf.claims)
 
 

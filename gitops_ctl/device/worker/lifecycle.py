@@ -22,7 +22,7 @@ from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, MARKERS, key_of,
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.leafwriting import Facts, LeafDesk
 from gitops_ctl.device.worker.observing import Commit, RollBack
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import ACTIVATIONS, Leaf
 
 _ROUNDS: Final = 64
 """Of one call; a leaf needs less than twenty."""
@@ -170,6 +170,9 @@ def _restored(work: Work) -> leafstatus.Members:
     """What the journal knows and the leaf does not, to be written before anything else is done."""
     found: tuple[Claim, ...] = forgotten(work, work.leaf)
     members = leafstatus.with_claims(work.leaf, found) if found else {}
+    if not work.leaf.claims and any(one.key.stage in ACTIVATIONS for one in found):
+        # Until its first claim a leaf may begin again with another version: what the backup says is nothing to go back to.
+        members["previousVersion"] = None
     commit = forgotten_commit(work, work.leaf)
     if commit is not None:
         members["installCommit"] = {"state": "Requested", "requestedAt": commit.claimed_at}

@@ -25,6 +25,7 @@ INSTALL_UNKNOWN: Final = "InstallOutcomeUnknown"
 """Why a leaf failed whose install nobody can tell the outcome of."""
 _ABSENT: Final = frozenset({"Absent", "Present", "Invalid"})
 """Words of the inventory for a version that no install has added."""
+_LOST: Final = "which version ran before is not known since the cluster was restored"
 
 
 @dataclass(frozen=True, slots=True)
@@ -154,7 +155,8 @@ def judge_activation(leaf: Leaf, look: Look, terms: Terms) -> Judgement:
     running, previous = look.running, text_at(leaf.status, "previousVersion")
     if matches_target(running, leaf.target_version):
         return _on_target(leaf, look, over=over, may_commit=terms.may_commit)
-    if running == previous:
+    if running == previous or not previous:
+        # A restored cluster may not know it any more: then whatever runs may be the version that the switch is about to leave.
         return _on_previous(leaf, look, over=over, is_still=look.still_s >= terms.still_s)
     return _on_another(leaf, look, previous, over=over)
 
@@ -162,8 +164,8 @@ def judge_activation(leaf: Leaf, look: Look, terms: Terms) -> Judgement:
 def _on_another(leaf: Leaf, look: Look, previous: str, *, over: bool) -> Judgement:
     if why := third_version_problem(look):
         return _unclear("ActivationOutcomeUnknown", why) if over else Wait(why)
-    message = f"{look.running} runs, neither {leaf.target_version} nor {previous or 'a known version'}"
-    if leaf.rollback_on_failure and previous:
+    message = f"{look.running} runs, neither {leaf.target_version} nor {previous}"
+    if leaf.rollback_on_failure:
         return RollBack(message)
     return End("Failed", "WrongVersion", message, settled=not look.unrest)
 
@@ -206,6 +208,9 @@ def _on_previous(leaf: Leaf, look: Look, *, over: bool, is_still: bool) -> Judge
         return _unclear("ActivationOutcomeUnknown", look.unrest) if over else Wait(look.unrest)
     if is_still and (failed or was_away(leaf) or over):
         what = failed or ("it went back by itself" if was_away(leaf) else "it did not leave it in time")
+        if not text_at(leaf.status, "previousVersion"):
+            said = (f"{previous} runs, not {leaf.target_version}", _LOST, failed)
+            return End("Failed", "WrongVersion", "; ".join(filter(None, said)), settled=True)
         return End("RolledBack", "RolledBack", f"the device runs {previous}: {what}", settled=True)
     return Wait(f"the device still runs {previous}")
 
@@ -217,7 +222,7 @@ def judge_rollback(leaf: Leaf, look: Look, *, now: datetime, may_commit: bool) -
         late = f"the device is not back: {look.why}"
         return _unclear("RollbackTimeout", late) if over else Wait(look.why, away=look.is_away)
     if not matches_target(look.running, previous):
-        why = f"{look.running} runs, not {previous}"
+        why = f"{look.running} runs, not {previous}" if previous else f"{look.running} runs; {_LOST}"
         return End("Failed", "RollbackFailed", why) if over else Wait(why)
     done = End("RolledBack", "RolledBack", f"{look.running} runs again and is committed", settled=True)
     return _committed(look, previous, done=done, over=over, may_commit=may_commit)

@@ -31,6 +31,7 @@ from gitops_ctl.device.worker.observing import (
     judge_standby,
 )
 from gitops_ctl.fleet.leaf import ACTIVATIONS
+from gitops_ctl.fleet.receipt import matches_target
 
 CORROBORATED = "NativeInstallCorroborated"
 
@@ -66,9 +67,10 @@ async def settle_standby(work: Work) -> float:
     assert seen.verified is not None
     shown: dict[str, JsonValue] = {
         "individualSupervisorInstall": True,
-        "previousVersion": seen.running,
         "validatedVersion": seen.verified.standby.version,
     }
+    if not matches_target(seen.running, work.leaf.target_version):
+        shown["previousVersion"] = seen.running
     # The next activation rests on these; a restored cluster may have lost them.
     lost = {name: value for name, value in shown.items() if not work.leaf.status.get(name)}
     return await _write(work, {**lost, "standbySupervisorActivated": True, "message": judgement.message})
