@@ -6,7 +6,7 @@ journal; the request may be sent when `claim` has returned, and only by who call
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, TypeAlias
 
 from gitops_ctl.core.conditions import listed
@@ -15,6 +15,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, bool_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device import preflightchecks
 from gitops_ctl.device.journalrecords import Claim, Step
+from gitops_ctl.device.operational import Seen
 from gitops_ctl.device.worker import leafstatus
 from gitops_ctl.device.worker.deadlines import window_problem
 from gitops_ctl.device.worker.history import history_problem
@@ -253,15 +254,28 @@ async def _quiescent(work: Work, stage: str) -> Denial | None:
     if stage == "RollbackActivation":
         return _third_version(work, seen, previous)
     is_first = {one.stage for one in work.leaf.claims} <= {stage}
-    why = seen.unrest
-    if is_first and why:
+    if why := seen.unrest if is_first else _foreign_unrest(work.leaf, stage, seen):
         return Denial("DeviceNotQuiescent", why)
     if previous and seen.running == previous:
         return await _unfit(work, stage, seen, is_first=is_first)
-    if why:
-        return Denial("DeviceNotQuiescent", why)
+    if seen.unrest:
+        return Denial("DeviceNotQuiescent", seen.unrest)
     message = f"the device runs {seen.running}, and ran {previous or 'an unknown version'} when the leaf began"
     return Denial("RunningVersionChanged", message, is_final=bool(work.leaf.claims), begins_again=not work.leaf.claims)
+
+
+def _foreign_unrest(leaf: Leaf, stage: str, seen: Look) -> str:
+    """Why the device is not at rest, apart from what the claims of the leaf bring about; empty when it is.
+
+    Between two installs the supervisors may disagree about the target.  Between two activations they run two versions, and what is ours
+    cannot be told from what is not.
+    """
+    if stage == "PrimaryActivation" and leaf.claim("StandbyActivation") is not None:
+        return ""
+    state = seen.install.value
+    others = tuple(one for one in state.versions if not matches_target(one.name, leaf.target_version))
+    gaps = seen.install.gaps if stage in ACTIVATIONS else ()
+    return replace(seen, install=Seen(replace(state, versions=others), gaps)).unrest
 
 
 async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denial | None:

@@ -2,6 +2,8 @@
 
 import pytest
 
+from tests.support.leaf_world import ODD
+
 UNSAVED = '<native xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><hostname>renamed</hostname></native>'
 
 
@@ -103,3 +105,33 @@ async def test_a_startup_that_cannot_be_read_holds_back_as_well(build):
         ),
     )
     await held_back(world, "UnsavedConfiguration", ["Install"])
+
+
+def begin_an_operation(device):
+    device["operation"] = {"kind": "add", "by": "cli", "startedAt": 0}
+
+
+def arm_the_timer(device):
+    device["autoAbort"] = {"deadline": 2**40, "revertTo": device["running"]}
+
+
+def stage_another_version(device):
+    device["packages"].append({"version": ODD, "state": "added", "file": "", "addedAt": 0})
+    device["pending"] = ODD
+
+
+def come_to_rest(device):
+    device.update(operation=None, autoAbort=None, pending="")
+
+
+@pytest.mark.parametrize("disturb", [begin_an_operation, arm_the_timer, stage_another_version])
+@pytest.mark.parametrize(("layout", "installs"), [("single", 1), ("individual", 1), ("individual", 2)])
+async def test_what_somebody_else_began_after_an_install_holds_back_the_next_request(build, disturb, layout, installs):
+    world = build(layout=layout)
+    await world.grant()
+    after(world, "Install", installs, disturb)
+    await held_back(world, "DeviceNotQuiescent", ["Install"] * installs)
+    with world.switch.change() as device:
+        come_to_rest(device)
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
