@@ -14,8 +14,15 @@ _REBOOT_S = 1800
 
 
 def readiness_deadline(leaf: Leaf) -> datetime | None:
-    """Until when the device has to be ready and the image in the spool."""
-    return _after(leaf, "startTime", install_s(leaf))
+    """Until when the device has to be ready and the image in the spool.
+
+    Nothing gets ready while the gate is closed, as in a pause: the time begins again with what the worker last published of it.
+    """
+    begin = moment_at(leaf.status, "startTime")
+    if begin is None:
+        return None
+    opened = leaf.worker_control.updated_at if leaf.worker_control is not None else None
+    return max(begin, opened or begin) + timedelta(seconds=install_s(leaf))
 
 
 def install_deadline(leaf: Leaf) -> datetime | None:

@@ -4,6 +4,8 @@ import asyncio
 
 import pytest
 
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Unavailable
 from tests.support.leaf_world import LeafWorld
 
 
@@ -56,6 +58,32 @@ async def test_a_pause_during_a_download_is_answered_during_it_and_ends_it(world
     control(world, pause=False, revision=10)
     await world.run()
     assert (world.status["phase"], world.downloads) == ("Succeeded", 2)
+
+
+async def paused_for_long(world):
+    """Paused during the first download, for longer than the time to get ready, and resumed."""
+    await world.grant()
+    hang(world, then=lambda: control(world, pause=True))
+    await asyncio.wait_for(world.run(hours=2), 30)
+    control(world, pause=False, revision=10)
+
+
+async def test_a_long_pause_takes_nothing_from_the_time_to_get_ready(world):
+    await paused_for_long(world)
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
+
+
+async def test_the_time_to_get_ready_has_its_end_after_a_pause_too(world):
+    async def away(_method, _when):
+        raise Unavailable("the image server does not answer", code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
+
+    await paused_for_long(world)
+    world.on_download = away
+    await world.run(hours=0.9)
+    assert world.status["phase"] == "Resolving"
+    await world.run(hours=0.2)
+    assert world.status["phase"] == "PreflightFailed"
 
 
 async def test_a_revocation_during_a_download_ends_it(world):
