@@ -8,6 +8,7 @@ from typing import Final
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.device.preflightchecks import Check, Status
+from gitops_ctl.fleet.receipt import matches_target
 
 _LONGEST: Final = 256
 
@@ -25,6 +26,20 @@ def gnoi(error: GitopsError | None, *, running: str = "", absent: str = "") -> C
     is_unprovisioned = error.code is ErrorCode.GNOI_NOT_PROVISIONED
     reason = "NotProvisioned" if is_unprovisioned else "GnoiUnavailable"
     return Check("Gnoi", Status.FAIL, reason, error.message[:_LONGEST])
+
+
+def unpreparable(running: str, target: str) -> Check | None:
+    """The check `Gnoi` of a preparation on a device that runs its target; None on any other device.
+
+    Such a device gets no receipt, and an activation needs one of every target (rollouts.md, sections 12.2 and 12.3).
+    """
+    if not matches_target(running, target):
+        return None
+    message = (
+        f"the device runs {target} already, so it gets no receipt and the rollout could never be activated: "
+        "cancel it, and make a new one whose plan.targets.selector leaves this device out"
+    )
+    return Check("Gnoi", Status.FAIL, "TargetAlreadyRuns", message[:_LONGEST])
 
 
 def source_and_spool(error: GitopsError | None, *, size: int | None) -> tuple[Check, Check]:

@@ -11,7 +11,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at,
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.evidence import Rules
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S, freshness_limit
-from gitops_ctl.fleet.leaf import TERMINAL, leaf_of
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, TERMINAL, leaf_of
 
 ENDED: Final = ("Succeeded", "Failed", "Cancelled")
 """Phases of a campaign that begins nothing any more."""
@@ -40,6 +40,7 @@ class Order:
         secret: name of the Secret of an sftp source, empty for https.
         secret_uid: that was frozen.
         max_bytes_per_s: of the download; 0: as fast as it goes.
+        prepares: the version that is installed and left to a later activation; empty for any other plan.
     """
 
     rollout_uid: str
@@ -50,6 +51,7 @@ class Order:
     secret_uid: str
     preinstalled: bool
     max_bytes_per_s: int = 0
+    prepares: str = ""
 
 
 def evidence_for(
@@ -99,7 +101,8 @@ def _order(device_uid: str, rollout: JsonObject, begun: set[tuple[str, str, bool
     is_over = phase in ENDED and not (activates and phase == "Succeeded")
     if is_over or (uid, device_uid, activates) in begun:
         return None
-    source = object_at(targets[0], "source")
+    source, asked = object_at(targets[0], "source"), object_at(rollout, "spec", "plan")
+    prepares = text_at(asked, "strategy") == PREPARE_ONLY and not activates
     return Order(
         rollout_uid=uid,
         plan_hash=text_at(plan, "hash"),
@@ -109,6 +112,7 @@ def _order(device_uid: str, rollout: JsonObject, begun: set[tuple[str, str, bool
         secret_uid=text_at(source, "secretUID"),
         preinstalled=activates,
         max_bytes_per_s=int_at(targets[0], "maxTransferBytesPerSecond"),
+        prepares=text_at(asked, "targetVersion") if prepares else "",
     )
 
 

@@ -107,7 +107,7 @@ class Preflights:
         looked = await self._look_at(material)
         image = ImageAnswer((), None) if order.preinstalled else await self._images.answer(order)
         looked = replace(looked, absent=self._wanted.absent(device.uid, looked.running))
-        checks = checks_of(looked, image, is_preinstalled=order.preinstalled, block=self._equipment.unsaved_blocks)
+        checks = checks_of(looked, image, order, block=self._equipment.unsaved_blocks)
         if self._place.material is not material:
             return  # loaded anew meanwhile: the next turn looks with what counts now
         entry: dict[str, JsonValue] = {
@@ -186,13 +186,14 @@ class Preflights:
         return (self._equipment.clock.wall() - observed).total_seconds() < self._equipment.intervals.preflight_s
 
 
-def checks_of(looked: DeviceLook, image: ImageAnswer, *, is_preinstalled: bool, block: bool) -> tuple[Check, ...]:
+def checks_of(looked: DeviceLook, image: ImageAnswer, order: Order, *, block: bool) -> tuple[Check, ...]:
     """All checks of one preflight, in the order of the contract."""
     found = [
         preflightchecks.netconf(looked.netconf),
-        imagechecks.gnoi(looked.gnoi, running=looked.running, absent=looked.absent),
+        imagechecks.unpreparable(looked.running, order.prepares)
+        or imagechecks.gnoi(looked.gnoi, running=looked.running, absent=looked.absent),
     ]
-    if not is_preinstalled:
+    if not order.preinstalled:
         found += [*image.checks, _flash(looked, image)]
     found.append(preflightchecks.install_mode(looked.install))
     found.append(preflightchecks.quiescent(looked.install, verified=looked.running))

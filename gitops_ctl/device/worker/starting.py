@@ -11,6 +11,7 @@ from gitops_ctl.core.jsonvalue import JsonValue, object_at, text_at
 from gitops_ctl.device.chassis import OtherChassis, UnknownChassis
 from gitops_ctl.device.gnoi import Verified
 from gitops_ctl.device.gnoianswers import GnoiNotProvisioned, GnoiUnsupported
+from gitops_ctl.device.imagechecks import unpreparable
 from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.pacing import Pacer
 from gitops_ctl.device.preflightchecks import Check
@@ -21,7 +22,7 @@ from gitops_ctl.device.worker.deadlines import install_s, is_over, readiness_dea
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import Look, device_checks, standby_problem
 from gitops_ctl.device.worker.preinstalled import prepared_leaf, prepared_problem
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import PREPARE_ONLY, Leaf
 from gitops_ctl.fleet.receipt import matches_target
 
 _NO_STRATEGY: Final = ("ISSU",)
@@ -52,6 +53,9 @@ async def _checked(work: Work) -> tuple[str, str] | None:
     """What makes the device unfit; None when what was seen is written."""
     look, checks = await device_checks(work.ports, work.access, image_bytes=None)
     assert look.verified is not None
+    prepares = work.leaf.strategy == PREPARE_ONLY and not work.leaf.is_preinstalled
+    if prepares and (bad := unpreparable(look.running, work.leaf.target_version)) is not None:
+        return bad.reason, bad.message
     if matches_target(look.running, work.leaf.target_version) and not look.unrest:
         await _has_it(work, look)
         return None

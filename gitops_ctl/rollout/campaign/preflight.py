@@ -19,8 +19,8 @@ _REASONS: Final = {
     "Quiescent": "DeviceNotQuiescent",
     "SavedConfiguration": "UnsavedConfiguration",
 }
-_SECOND_REASONS: Final = ("NotProvisioned", "SourceDigestMismatch")
-"""Of the checks that have two.  A stored check has no member for its reason: the worker puts it before the message."""
+_SECOND_REASONS: Final = ("NotProvisioned", "TargetAlreadyRuns", "SourceDigestMismatch")
+"""Of the checks that have several.  A stored check has no member for its reason: the worker puts it before the message."""
 
 
 def preflight_refusal(device: Device | None, campaign: CampaignState, name: str) -> Refusal | None:

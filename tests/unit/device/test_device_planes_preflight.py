@@ -3,10 +3,12 @@
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from gitops_ctl.device.worker.place import Intervals
 from gitops_ctl.device.worker.preflight import MOST_ENTRIES, entries_with
 from gitops_ctl.fleet import names
-from tests.support.api_rollouts import an_upgrade
+from tests.support.api_rollouts import a_plan, an_upgrade
 from tests.support.device_planes import IMAGE, Planes, in_planes
 from tests.support.device_world import LEAVES
 
@@ -102,6 +104,23 @@ def test_a_call_that_a_version_does_not_have_shows_before_anybody_approves_and_i
         with switch.change() as state:
             state["running"] = state["committed"] = state["packages"][0]["version"] = "17.19.01.0.1"
         await until_preflight(planes, result="Passed", timeout_s=300)
+
+    in_planes(tmp_path, story)
+
+
+@pytest.mark.parametrize(("strategy", "result"), [("PrepareOnly", "Failed"), ("Reload", "Passed")])
+def test_a_device_that_runs_the_target_fails_a_preparation_only_and_says_how_to_leave_it_out(
+    tmp_path: Path, strategy: str, result: str
+) -> None:
+    async def story(planes: Planes) -> None:
+        switch = await planes.switch()
+        with switch.change() as state:
+            state["running"] = state["committed"] = state["packages"][0]["version"] = "17.18.03.0.1"
+        await planes.network()
+        await planes.rollout(plan=a_plan(strategy=strategy))
+        entry = await until_preflight(planes, result=result)
+        said = [check["message"] for check in entry["checks"] if check["status"] != "Pass"]
+        assert all(one.startswith("TargetAlreadyRuns: ") and one.endswith("leaves this device out") for one in said)
 
     in_planes(tmp_path, story)
 

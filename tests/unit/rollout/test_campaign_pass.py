@@ -417,6 +417,7 @@ async def test_a_jump_of_the_managers_clock_ends_no_soak(campaign: Campaign, jum
         ("Netconf", "NetconfUnavailable"),
         ("Gnoi", "GnoiUnavailable"),
         ("Gnoi", "NotProvisioned"),
+        ("Gnoi", "TargetAlreadyRuns"),
         ("Source", "SourceUnreachable"),
         ("Source", "SourceDigestMismatch"),
         ("Spool", "SpoolFull"),

@@ -68,6 +68,16 @@ async def test_a_preparation_installs_and_ends_with_a_valid_receipt(build):
     assert world.maintenance.held == ""
 
 
+async def test_a_preparation_of_a_switch_that_runs_the_target_is_no_success_without_a_receipt(build):
+    world = build(plan=PREPARE)
+    with world.switch.change() as device:
+        device["running"] = device["committed"] = device["packages"][0]["version"] = NEW
+    await world.grant()
+    await world.run()
+    assert (world.status["phase"], world.status.get("failureReason")) == ("PreflightFailed", "TargetAlreadyRuns")
+    assert world.mutations() == []
+
+
 async def test_a_receipt_of_two_supervisors_names_the_standby(build):
     world = await prepared(build, layout="individual")
     receipt = world.status["preparedReceipt"]
