@@ -25,6 +25,9 @@ T = TypeVar("T")
 
 _REQUEST: Final = 32 * 1024
 _WINDOW: Final = 32 * _REQUEST
+_OPEN_S: Final = 2 * SILENCE_S
+"""From the first packet to the open file."""
+_BROKEN: Final = (OSError, EOFError, paramiko.SSHException, paramiko.SFTPError)
 
 
 @asynccontextmanager
@@ -45,11 +48,20 @@ async def sftp_download(
     """
     connection = _Connection(endpoint, login)
     try:
-        size = await connection.owned(partial(connection.open, addresses))
+        size = await _size_once_open(connection, endpoint, addresses)
         require_size(size, most_bytes=most_bytes, endpoint=endpoint)
         yield Download(size, _chunks(connection, size))
     finally:
         connection.hang_up()
+
+
+async def _size_once_open(connection: "_Connection", endpoint: ImageEndpoint, addresses: Sequence[str]) -> int:
+    """The library waits for ever for the subsystem and for its version; hanging up ends that wait of the thread."""
+    try:
+        async with asyncio.timeout(_OPEN_S):
+            return await connection.owned(partial(connection.open, addresses))
+    except TimeoutError:
+        raise unreachable(endpoint, f"the file was not open within {_OPEN_S:g} s") from None
 
 
 async def _chunks(connection: "_Connection", size: int) -> AsyncIterator[bytes]:
@@ -87,7 +99,7 @@ class _Connection:
             self._require_host_key(transport)
             self._log_in(transport)
             return self._opened(transport)
-        except (OSError, EOFError, paramiko.SSHException) as error:
+        except _BROKEN as error:
             raise unreachable(self._endpoint, _words(error)) from None
 
     def window(self, offset: int, size: int) -> bytes:
@@ -96,7 +108,7 @@ class _Connection:
         parts = [(at, min(_REQUEST, offset + size - at)) for at in range(offset, offset + size, _REQUEST)]
         try:
             found = b"".join(self._file.readv(parts))
-        except (OSError, EOFError, paramiko.SSHException) as error:
+        except _BROKEN as error:
             raise unreachable(self._endpoint, _words(error)) from None
         if len(found) != size:
             raise unreachable(self._endpoint, "the file ended early")

@@ -1,5 +1,7 @@
 """Images over sftp with a password, from a server that remembers who tried to log in (rollouts.md, section 13.8)."""
 
+import asyncio
+import threading
 from collections.abc import Iterator, Sequence
 
 import paramiko
@@ -7,6 +9,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Unavailable
+from gitops_ctl.device import sftpsource
 from gitops_ctl.device.addresses import AddressRules, image_endpoint
 from gitops_ctl.device.imagecredentials import image_login
 from gitops_ctl.device.imagesources import ImageSources
@@ -85,3 +88,18 @@ async def test_a_file_that_ends_early_may_be_tried_again(server: SftpServer) -> 
     with pytest.raises(Unavailable) as caught:
         await fetched(server, login(server))
     assert caught.value.code is ErrorCode.IMAGE_SOURCE_UNREACHABLE
+
+
+@pytest.mark.parametrize("fault", ["no subsystem", "no version", "no sftp"])
+async def test_a_server_that_serves_nothing_after_the_login_is_given_up_and_keeps_no_thread(
+    server: SftpServer, fault: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sftpsource, "_OPEN_S", 1.0)
+    server.fault, before = fault, set(threading.enumerate())
+    with pytest.raises(Unavailable) as caught:
+        await asyncio.wait_for(fetched(server, login(server)), 20)
+    assert caught.value.code is ErrorCode.IMAGE_SOURCE_UNREACHABLE
+    for thread in set(threading.enumerate()) - before:
+        if thread.name.startswith("sftp"):
+            thread.join(20)
+            assert not thread.is_alive()

@@ -49,6 +49,7 @@ class GivenImages:
         self.content = IMAGE
         self.asked = 0
         self.away = False
+        self.hangs = False
 
     @contextlib.asynccontextmanager
     async def download(self, _endpoint: Any, _login: Any) -> AsyncIterator[Download]:
@@ -57,6 +58,8 @@ class GivenImages:
             raise Unavailable("the image server does not answer: away", code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
 
         async def chunks() -> AsyncIterator[bytes]:
+            if self.hangs:
+                await asyncio.Event().wait()
             yield self.content
 
         yield Download(len(self.content), chunks())
@@ -127,8 +130,10 @@ class Planes:
         else:
             await self.world.admin.create(SECRETS, tree)
 
-    async def rollout(self, name: str = "to-17-18", *, devices: tuple[str, ...] = ("access-1",), **spec: Any) -> Tree:
-        """A campaign whose plan is frozen, with these devices."""
+    async def rollout(
+        self, name: str = "to-17-18", *, devices: tuple[str, ...] = ("access-1",), rate: int = 10**6, **spec: Any
+    ) -> Tree:
+        """A campaign whose plan is frozen, with these devices and so many bytes a second."""
         made: Any = await self.world.admin.create(ROLLOUTS, a_rollout(name=name, namespace=NAMESPACE, **spec))
         targets = []
         for number, device in enumerate(devices):
@@ -137,7 +142,7 @@ class Planes:
                 deviceName=device, deviceUID=seen["metadata"]["uid"], childName=f"{name}-{number}"
             )
             source = {"name": "everywhere", "priority": 10, "url": HTTPS, "sha256": SHA256}
-            targets.append({**target, "source": source})
+            targets.append({**target, "source": source, "maxTransferBytesPerSecond": rate})
         status = {"phase": "AwaitingApproval", "frozenPlan": a_frozen_plan(targets=targets)}
         await self.world.admin.patch_merge(f"{ROLLOUTS}/{name}", {"status": status}, subresource="status")
         return dict(made)

@@ -29,6 +29,16 @@ class _Login(paramiko.ServerInterface):
     def check_channel_request(self, kind: str, chanid: int) -> int:
         return int(paramiko.common.OPEN_SUCCEEDED)
 
+    def check_channel_subsystem_request(self, channel: paramiko.Channel, name: str) -> bool:
+        if self._owner.fault == "no subsystem":
+            self._owner.over.wait(60)
+        if self._owner.fault == "no sftp":
+            channel.sendall(b"Welcome to the image server\n")
+        if self._owner.fault in ("no version", "no sftp"):
+            self._owner.channels.append(channel)
+            return True
+        return bool(super().check_channel_subsystem_request(channel, name))
+
 
 class _Files(paramiko.SFTPServerInterface):
     def __init__(self, server: paramiko.ServerInterface, owner: "SftpServer") -> None:
@@ -59,12 +69,15 @@ class _File(SFTPHandle):
 
 
 class SftpServer:
-    """The server; `port` is its port on the loopback address."""
+    """The server; `port` is its port on the loopback address, `fault` says what of a session does not come."""
 
     def __init__(self, files: Mapping[str, bytes], *, password: str) -> None:
         self.files = files
         self.password = password
         self.wants_more = False
+        self.fault = ""
+        self.over = threading.Event()
+        self.channels: list[paramiko.Channel] = []
         self.ends_at: int | None = None
         self.attempts: list[tuple[str, str]] = []
         self._listener = socket.create_server(("127.0.0.1", 0))
@@ -88,6 +101,7 @@ class SftpServer:
                     transport.start_server(server=_Login(self))
 
     def close(self) -> None:
+        self.over.set()
         # A thread that waits in accept is woken by this, not by close alone.
         self._listener.shutdown(socket.SHUT_RDWR)
         self._listener.close()

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at, text_at
+from gitops_ctl.device.worker.deadlines import INSTALL_S
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.evidence import Rules
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S, freshness_limit
@@ -39,6 +40,7 @@ class Order:
     Attributes:
         secret: name of the Secret of an sftp source, empty for https.
         secret_uid: that was frozen.
+        install_s: `installTimeoutSeconds` of the plan.
         max_bytes_per_s: of the download; 0: as fast as it goes.
         prepares: the version that is installed and left to a later activation; empty for any other plan.
     """
@@ -50,6 +52,7 @@ class Order:
     secret: str
     secret_uid: str
     preinstalled: bool
+    install_s: int
     max_bytes_per_s: int = 0
     prepares: str = ""
 
@@ -111,6 +114,7 @@ def _order(device_uid: str, rollout: JsonObject, begun: set[tuple[str, str, bool
         secret=text_at(source, "secretName"),
         secret_uid=text_at(source, "secretUID"),
         preinstalled=activates,
+        install_s=int_at(asked, "installTimeoutSeconds", default=INSTALL_S),
         max_bytes_per_s=int_at(targets[0], "maxTransferBytesPerSecond"),
         prepares=text_at(asked, "targetVersion") if prepares else "",
     )

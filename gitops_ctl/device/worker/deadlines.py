@@ -9,7 +9,7 @@ from gitops_ctl.core.jsonvalue import int_at, object_at
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.fleet.trees import moment_at
 
-_INSTALL_S = 3600
+INSTALL_S = 3600
 _REBOOT_S = 1800
 
 
@@ -52,7 +52,7 @@ def is_over(deadline: datetime | None, now: datetime) -> bool:
 
 def install_s(leaf: Leaf) -> int:
     """Seconds of `installTimeoutSeconds`."""
-    return int_at(leaf.spec, "installTimeoutSeconds", default=_INSTALL_S)
+    return int_at(leaf.spec, "installTimeoutSeconds", default=INSTALL_S)
 
 
 def reboot_s(leaf: Leaf) -> int:

@@ -8,14 +8,16 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.device import imagechecks
 from gitops_ctl.device.addresses import image_endpoint
 from gitops_ctl.device.imagecredentials import image_login
+from gitops_ctl.device.imagedownload import MOST_BYTES
 from gitops_ctl.device.login import Endpoint
 from gitops_ctl.device.pacing import Pacer
 from gitops_ctl.device.preflightchecks import Check
 from gitops_ctl.device.spool import Wanted
+from gitops_ctl.device.waiting import within
 from gitops_ctl.device.worker.campaigns import Order
 from gitops_ctl.device.worker.place import Equipment
 
@@ -64,6 +66,16 @@ class Images:
         return self._equipment.intervals.preflight_s / 2 if self._equipment.spool.holds(order.sha256) else 0.0
 
     async def _ask(self, order: Order) -> ImageAnswer:
+        # A rate that makes the transfer longer than the timeout is a warning, and blocks nothing: its time comes on top.
+        seconds = order.install_s + (MOST_BYTES / order.max_bytes_per_s if order.max_bytes_per_s else 0)
+        try:
+            return await within(self._fetched(order), seconds=seconds, clock=self._equipment.clock)
+        except TimeoutError:
+            why = f"the image was not in the spool within {seconds:.0f} s: mend the source, or raise installTimeoutSeconds"
+            late = Unavailable(why, code=ErrorCode.IMAGE_SOURCE_UNREACHABLE)
+            return ImageAnswer(imagechecks.source_and_spool(late, size=None), None)
+
+    async def _fetched(self, order: Order) -> ImageAnswer:
         size: int | None = None
         problem: GitopsError | None = None
         try:

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.device.imagedownload import MOST_BYTES
 from gitops_ctl.device.worker.place import Intervals
 from gitops_ctl.device.worker.preflight import MOST_ENTRIES, entries_with
 from gitops_ctl.fleet import names
@@ -75,6 +76,20 @@ def test_a_check_that_fails_names_its_reason_and_is_made_again_soon(tmp_path: Pa
         with switch.change() as state:
             state["mode"] = "install"
         await until_preflight(planes, result="Passed", timeout_s=300)
+
+    in_planes(tmp_path, story)
+
+
+def test_a_download_that_does_not_end_fails_the_check_and_blocks_no_later_one(tmp_path: Path) -> None:
+    async def story(planes: Planes) -> None:
+        await planes.switch()
+        planes.images.hangs = True
+        await planes.network()
+        await planes.rollout(plan=a_plan(installTimeoutSeconds=60), rate=MOST_BYTES // 40)
+        entry = await until_preflight(planes, result="Failed")
+        assert "not in the spool within 100 s" in entry["checks"][CHECKS.index("Source")]["message"]
+        planes.images.hangs = False
+        await until_preflight(planes, result="Passed")
 
     in_planes(tmp_path, story)
 
