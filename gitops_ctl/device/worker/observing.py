@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, TypeAlias
 
+from gitops_ctl.core.conditions import condition_of
 from gitops_ctl.core.jsonvalue import int_at, object_at, text_at
 from gitops_ctl.device.installcommit import CommitNeed, commit_need
 from gitops_ctl.device.installhistory import unproven_add
@@ -21,10 +22,13 @@ from gitops_ctl.fleet.receipt import matches_target
 
 REACHABLE: Final = "DeviceReachable"
 """Condition of a leaf; False from the moment at which the device was seen away after an activation."""
+COMMIT_ACCEPTED: Final = "CommitAccepted"
+"""Condition of a leaf whose install commit the device refused or did not answer."""
 INSTALL_UNKNOWN: Final = "InstallOutcomeUnknown"
 """Why a leaf failed whose install nobody can tell the outcome of."""
 _ABSENT: Final = frozenset({"Absent", "Present", "Invalid"})
 """Words of the inventory for a version that no install has added."""
+_BY_HAND: Final = "`install commit` by hand before the auto-abort timer ends avoids the reload"
 _LOST: Final = "which version ran before is not known since the cluster was restored"
 
 
@@ -190,7 +194,7 @@ def _on_target(leaf: Leaf, look: Look, *, over: bool, may_commit: bool) -> Judge
     if look.verified.fail_message:
         return End("Failed", "ActivationFailed", f"the device runs the target and says: {look.verified.fail_message}")
     done = End("Succeeded", "", f"{look.running} runs and is committed", settled=True)
-    return _committed(look, leaf.target_version, done=done, over=over, may_commit=may_commit)
+    return _committed(leaf, look, leaf.target_version, done=done, over=over, may_commit=may_commit)
 
 
 def _on_previous(leaf: Leaf, look: Look, *, over: bool, is_still: bool) -> Judgement:
@@ -225,19 +229,20 @@ def judge_rollback(leaf: Leaf, look: Look, *, now: datetime, may_commit: bool) -
         why = f"{look.running} runs, not {previous}" if previous else f"{look.running} runs; {_LOST}"
         return End("Failed", "RollbackFailed", why) if over else Wait(why)
     done = End("RolledBack", "RolledBack", f"{look.running} runs again and is committed", settled=True)
-    return _committed(look, previous, done=done, over=over, may_commit=may_commit)
+    return _committed(leaf, look, previous, done=done, over=over, may_commit=may_commit)
 
 
-def _committed(look: Look, version: str, *, done: End, over: bool, may_commit: bool) -> Judgement:
+def _committed(leaf: Leaf, look: Look, version: str, *, done: End, over: bool, may_commit: bool) -> Judgement:
     """`done` once the version is observed as committed, and what follows until then."""
     sight = commit_need(look.install, version=version)
     if sight.need is CommitNeed.DONE:
         return done
-    if over:
-        return _unclear("CommitNotObserved", sight.message)
-    if sight.need is CommitNeed.NEEDED and may_commit:
+    is_needed = sight.need is CommitNeed.NEEDED
+    if is_needed and may_commit and not over:
         return Commit(sight.message)
-    return Wait(sight.message)
+    answer = text_at(condition_of(leaf.status, COMMIT_ACCEPTED) or {}, "message")
+    why = "; ".join(filter(None, (sight.message, _BY_HAND if is_needed and (answer or over) else "", answer)))
+    return _unclear("CommitNotObserved", why) if over else Wait(why)
 
 
 def judge_rest(look: Look, *, still_s: float) -> Wait | Proven:

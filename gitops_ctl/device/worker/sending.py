@@ -30,6 +30,7 @@ from gitops_ctl.device.worker.deadlines import (
 from gitops_ctl.device.worker.decision import NO_REBOOT
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import gnoi_of, netconf_of
+from gitops_ctl.device.worker.observing import COMMIT_ACCEPTED
 from gitops_ctl.device.worker.progress import ProgressTeller
 from gitops_ctl.device.worker.settling import give_up
 from gitops_ctl.device.worker.starting import pacer_of, wanted_image
@@ -261,7 +262,11 @@ async def commit(work: Work) -> float:
                 return await _told(work, "CommitNotNeededNow", sight.message)
             marked = True
             work.leaf = await claim_commit(work)
-            await send_commit(session, operation_id=work.ports.new_id())
+            try:
+                outcome = await send_commit(session, operation_id=work.ports.new_id())
+            except GitopsError as error:
+                outcome = Unknown(error.message)
+            await work.answered(lambda fresh: _commit_answered(work, fresh, outcome))
     except Conflict:
         raise
     except GitopsError as error:
@@ -269,6 +274,18 @@ async def commit(work: Work) -> float:
             raise
         return await _told(work, error.reason, error.message)
     return AGAIN
+
+
+def _commit_answered(work: Work, leaf: Leaf, outcome: Outcome) -> JsonObject:
+    """Any answer but yes is kept for people; what became of the commit is settled by looking all the same."""
+    match outcome:
+        case Accepted():
+            return {}
+        case Refused(_, message, _):
+            said = Condition(COMMIT_ACCEPTED, "False", "CommitRefused", f"the device refused the commit: {message}")
+        case Unknown(message, _, _):
+            said = Condition(COMMIT_ACCEPTED, "Unknown", "CommitUnanswered", f"the commit got no answer: {message}")
+    return leafstatus.conditions(leaf, said, now=work.now)
 
 
 def _kept_version(leaf: Leaf) -> str:

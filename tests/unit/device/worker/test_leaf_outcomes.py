@@ -6,7 +6,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.device.worker.campaigns import absent_call
 from tests.support.leaf_world import NEW, ODD, OLD
-from tools.peers.iosxe.state import AUTO_ABORT_S
+from tools.peers.iosxe.state import AUTO_ABORT_S, commit
 
 
 async def ended(world, **run):
@@ -314,6 +314,30 @@ async def test_a_refused_commit_is_not_sent_again(build):
     status = await ended(world)
     assert (status["phase"], status["failureReason"]) == ("Failed", "CommitNotObserved")
     assert_settled(world)
+
+
+async def test_the_refusal_of_a_commit_reaches_the_status_with_what_avoids_the_reload(build):
+    world = build()
+    world.switch.fault("error", on="install-commit", errors=[{"tag": "operation-failed", "message": "flash is locked"}])
+    await world.grant()
+    for hours, phase in ((0.3, "Verifying"), (0.5, "Failed")):
+        await world.run(hours=hours)
+        assert world.status["phase"] == phase
+        assert "flash is locked" in world.status["message"]
+        assert "`install commit` by hand" in world.status["message"]
+    assert world.condition("CommitAccepted")["reason"] == "CommitRefused"
+
+
+async def test_a_commit_by_hand_makes_good_for_one_that_got_no_answer(build):
+    world = build()
+    world.switch.fault("drop-before", on="install-commit")
+    await world.grant()
+    await world.run(hours=0.3)
+    assert world.condition("CommitAccepted")["reason"] == "CommitUnanswered"
+    with world.switch.change() as device:
+        commit(device)
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
 
 
 async def test_a_switch_that_needs_no_commit_gets_none(build):
