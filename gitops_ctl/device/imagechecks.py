@@ -46,8 +46,8 @@ def source_and_spool(error: GitopsError | None, *, size: int | None) -> tuple[Ch
     """The checks `Source` and `Spool` of one attempt to have the image in the spool.
 
     Args:
-        error: why it is not there; None: it is there and has its digest.
-        size: of the image, in bytes, when it is known.
+        error: why it is not there, or its source does not offer it; None: it is there and has its digest.
+        size: of the image, in bytes, when it is there.
     """
     shown = "" if size is None else f"{size} bytes"
     if error is None:
@@ -60,4 +60,6 @@ def source_and_spool(error: GitopsError | None, *, size: int | None) -> tuple[Ch
         )
     is_other = error.code is ErrorCode.IMAGE_DIGEST_MISMATCH
     source = Check("Source", Status.FAIL, "SourceDigestMismatch" if is_other else "SourceUnreachable", message)
+    if size is not None:
+        return source, Check("Spool", Status.PASS, message=shown)
     return source, Check("Spool", Status.UNKNOWN, "SpoolFull", "the image did not come, so its room is not known")

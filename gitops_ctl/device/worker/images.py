@@ -4,15 +4,17 @@ Devices that ask at the same time share one attempt, and an answer holds for som
 """
 
 import asyncio
+from contextlib import AbstractAsyncContextManager
 from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused, Unavailable
 from gitops_ctl.device import imagechecks
-from gitops_ctl.device.addresses import image_endpoint
+from gitops_ctl.device.addresses import ImageEndpoint, image_endpoint
 from gitops_ctl.device.imagecredentials import image_login
-from gitops_ctl.device.imagedownload import MOST_BYTES
+from gitops_ctl.device.imagedownload import MOST_BYTES, Download
+from gitops_ctl.device.imagesources import ImageSources
 from gitops_ctl.device.login import Endpoint
 from gitops_ctl.device.pacing import Pacer
 from gitops_ctl.device.preflightchecks import Check
@@ -31,6 +33,30 @@ class ImageAnswer:
 
     checks: tuple[Check, ...]
     size: int | None
+
+
+@dataclass(slots=True)
+class _Source:
+    """One source during one check."""
+
+    sources: ImageSources
+    endpoint: ImageEndpoint
+    login: Endpoint | None
+    was_asked: bool = False
+
+    def opening(self) -> AbstractAsyncContextManager[Download]:
+        self.was_asked = True
+        return self.sources.download(self.endpoint, self.login)
+
+    async def require_offer(self, size: int) -> None:
+        """An image in the spool says nothing of this source, which is needed when the spool is lost: it is opened, and not read."""
+        if self.was_asked:
+            return
+        async with self.opening() as download:
+            offered = download.size
+        if offered not in (None, size):
+            message = f"the server has {offered} bytes, the image of the plan has {size}"
+            raise Refused(message, code=ErrorCode.IMAGE_DIGEST_MISMATCH)
 
 
 class Images:
@@ -79,12 +105,11 @@ class Images:
         size: int | None = None
         problem: GitopsError | None = None
         try:
-            endpoint, wanted = image_endpoint(order.url), Wanted(order.sha256)
-            login = await self._login(order)
-            opening = lambda: self._equipment.sources.download(endpoint, login)  # noqa: E731  an attempt, begun where there is room
+            source = _Source(self._equipment.sources, image_endpoint(order.url), await self._login(order))
             pacer = Pacer(order.max_bytes_per_s or None, clock=self._equipment.clock)
-            async with self._equipment.spool.image(wanted, opening, pacer=pacer) as image:
+            async with self._equipment.spool.image(Wanted(order.sha256), source.opening, pacer=pacer) as image:
                 size = image.size
+            await source.require_offer(size)
         except GitopsError as error:
             problem = error
         return ImageAnswer(imagechecks.source_and_spool(problem, size=size), size)

@@ -10,7 +10,7 @@ from gitops_ctl.device.worker.place import Intervals
 from gitops_ctl.device.worker.preflight import MOST_ENTRIES, entries_with
 from gitops_ctl.fleet import names
 from tests.support.api_rollouts import a_plan, an_upgrade
-from tests.support.device_planes import IMAGE, Planes, in_planes
+from tests.support.device_planes import IMAGE, SHA256, Planes, in_planes
 from tests.support.device_world import LEAVES
 
 CHECKS = ["Netconf", "Gnoi", "Source", "Spool", "FlashSpace", "InstallMode", "Quiescent", "SavedConfiguration"]
@@ -54,6 +54,34 @@ def test_targets_share_one_download_of_the_image(tmp_path: Path) -> None:
         await planes.rollout(devices=("access-1", "access-2"))
         await until_preflight(planes, result="Passed")
         await until_preflight(planes, result="Passed", name="access-2")
+        assert planes.images.asked == 1
+
+    in_planes(tmp_path, story)
+
+
+@pytest.mark.parametrize(
+    ("away", "content", "said"),
+    [
+        (False, IMAGE, f"{len(IMAGE)} bytes"),
+        (True, IMAGE, "SourceUnreachable: "),
+        (False, b"another image", "SourceDigestMismatch: "),
+    ],
+    ids=["the same", "away", "another size"],
+)
+def test_the_source_of_an_image_that_is_in_the_spool_is_asked_once_for_all_targets(
+    tmp_path: Path, away: bool, content: bytes, said: str
+) -> None:
+    async def story(planes: Planes) -> None:
+        await planes.switch()
+        await planes.switch("access-2", number=2)
+        await planes.network()
+        (planes.folder / "spool" / SHA256).write_bytes(IMAGE)
+        planes.images.away, planes.images.content = away, content
+        await planes.rollout(devices=("access-1", "access-2"))
+        for name in ("access-1", "access-2"):
+            entry = await until_preflight(planes, result="Failed" if said.startswith("Source") else "Passed", name=name)
+            assert entry["checks"][CHECKS.index("Source")]["message"].startswith(said)
+            assert checks(entry)["Spool"] == checks(entry)["FlashSpace"] == "Pass"
         assert planes.images.asked == 1
 
     in_planes(tmp_path, story)
