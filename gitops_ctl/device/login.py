@@ -105,6 +105,15 @@ def key_of(login: Login, *, name: str) -> paramiko.PKey:
     )
 
 
+def is_refusal(transport: paramiko.Transport, error: paramiko.AuthenticationException) -> bool:
+    """Whether the server said no to a login: the library raises the same for an answer that is late, and for a connection that ends.
+
+    It forgets the user at a refusal, and at nothing else.  Questions that a password does not answer are a plain error behind this one.
+    """
+    asks_for_more = type(error.__context__) is paramiko.SSHException
+    return asks_for_more or transport.auth_handler is None or transport.auth_handler.get_username() is None
+
+
 def _text(value: bytes, *, key: str, name: str) -> str:
     try:
         return value.decode()

@@ -25,7 +25,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.device.hostkey import HostKey, negotiated
-from gitops_ctl.device.login import Endpoint, key_of
+from gitops_ctl.device.login import Endpoint, is_refusal, key_of
 from gitops_ctl.device.netconfframing import LARGEST_REPLY, Framing
 from gitops_ctl.device.netconfreply import BASE, Reply, read_reply
 
@@ -238,6 +238,8 @@ class PinnedSession(SSHSession):
             else:
                 missing = self._transport.auth_password(login.username, login.password)
         except paramiko.AuthenticationException as error:
+            if not is_refusal(self._transport, error):
+                raise self._unavailable("the login got no answer: time ran out, or the connection ended") from error
             if isinstance(error, paramiko.BadAuthenticationType):
                 raise self._refused(f"only {', '.join(error.allowed_types)} is allowed") from error
             raise self._refused("the credential is not accepted") from error

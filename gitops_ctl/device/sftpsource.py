@@ -19,7 +19,7 @@ import paramiko
 from gitops_ctl.device.addresses import ImageEndpoint
 from gitops_ctl.device.hostkey import negotiated
 from gitops_ctl.device.imagedownload import CONNECT_S, SILENCE_S, Download, refused, require_size, unreachable
-from gitops_ctl.device.login import Endpoint, key_of
+from gitops_ctl.device.login import Endpoint, is_refusal, key_of
 
 T = TypeVar("T")
 
@@ -146,7 +146,9 @@ class _Connection:
                 transport.auth_publickey(login.username, key_of(login, name=self._login.name))
             else:
                 transport.auth_password(login.username, login.password, fallback=False)
-        except paramiko.AuthenticationException:
+        except paramiko.AuthenticationException as error:
+            if not is_refusal(transport, error):
+                raise unreachable(self._endpoint, "time ran out, or the connection ended, during the login") from None
             raise refused(self._endpoint, "does not accept the login of its Secret") from None
         if not transport.is_authenticated():
             raise refused(self._endpoint, "asks for more than the login of its Secret")

@@ -103,3 +103,13 @@ async def test_a_server_that_serves_nothing_after_the_login_is_given_up_and_keep
         if thread.name.startswith("sftp"):
             thread.join(20)
             assert not thread.is_alive()
+
+
+@pytest.mark.parametrize("fault", ["no answer", "no connection"])
+async def test_a_login_without_an_answer_is_no_wrong_password(
+    server: SftpServer, fault: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sftpsource, "CONNECT_S", 2.0)
+    server.fault = fault
+    with pytest.raises(Unavailable, match="during the login"):
+        await fetched(server, login(server))

@@ -260,6 +260,22 @@ class TestPasswords:
         for secret in ("automation", "Hunter2"):
             assert secret not in str(raised.value)
 
+    @pytest.mark.parametrize("fault", ["no answer", "no connection"])
+    @pytest.mark.parametrize("method", ["password", "keyboard-interactive"])
+    async def test_a_login_without_an_answer_is_no_wrong_password(self, file, method, fault):
+        with PasswordServer(file, password="right", method=method) as server:
+            server.fault = fault
+            with pytest.raises(Unavailable, match="the login got no answer"):
+                async with NetconfClient(limits=replace(QUICK, hello_s=2)).session(server.endpoint(password="right")):
+                    pass
+
+    async def test_a_device_that_asks_for_more_than_a_password_refuses(self, file, client):
+        with PasswordServer(file, password="right", method="keyboard-interactive") as server:
+            server.fault = "two questions"
+            with pytest.raises(BlockedError, match="only keyboard-interactive"):
+                async with client.session(server.endpoint(password="right")):
+                    pass
+
 
 async def test_no_log_of_ours_or_of_the_libraries_holds_what_was_sent_or_read(tmp_path, client, caplog):
     file = DeviceFile(tmp_path / "device.json")

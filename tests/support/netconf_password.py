@@ -40,6 +40,8 @@ class PasswordServer(paramiko.ServerInterface):
         self._transports: list[paramiko.Transport] = []
         self._threads: list[threading.Thread] = []
         self.attempts: list[str] = []
+        self.fault = ""
+        """Of the login: `no answer`, `no connection` or `two questions`."""
 
     def __enter__(self) -> Self:
         self._start(self._accept)
@@ -70,14 +72,18 @@ class PasswordServer(paramiko.ServerInterface):
 
     def check_auth_password(self, username: str, password: str) -> int:
         self.attempts.append(f"password of {username}")
+        if self._method == "password":
+            self._misbehave()
         right = self._method == "password" and password == self._password
         return paramiko.AUTH_SUCCESSFUL if right else paramiko.AUTH_FAILED
 
     def check_auth_interactive(self, username: str, submethods: str) -> int | paramiko.InteractiveQuery:
         self.attempts.append(f"questions to {username}")
-        return paramiko.InteractiveQuery("", "", ("Password: ", False))
+        more = [("Token: ", False)] if self.fault == "two questions" else []
+        return paramiko.InteractiveQuery("", "", ("Password: ", False), *more)
 
     def check_auth_interactive_response(self, responses: list[str]) -> int:
+        self._misbehave()
         return paramiko.AUTH_SUCCESSFUL if responses == [self._password] else paramiko.AUTH_FAILED
 
     def check_channel_request(self, kind: str, chanid: int) -> int:
@@ -89,6 +95,12 @@ class PasswordServer(paramiko.ServerInterface):
             return False
         self._start(lambda: self._serve(channel))
         return name == "netconf"
+
+    def _misbehave(self) -> None:
+        if self.fault == "no answer":
+            self._over.wait(60)
+        if self.fault == "no connection":
+            self._transports[-1].close()
 
     def _start(self, work: object) -> None:
         assert callable(work)

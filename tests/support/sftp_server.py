@@ -20,6 +20,10 @@ class _Login(paramiko.ServerInterface):
 
     def check_auth_password(self, username: str, password: str) -> int:
         self._owner.attempts.append((username, password))
+        if self._owner.fault == "no answer":
+            self._owner.over.wait(60)
+        if self._owner.fault == "no connection":
+            self._owner.hang_up()
         if password != self._owner.password:
             return int(paramiko.common.AUTH_FAILED)
         return int(
@@ -105,6 +109,9 @@ class SftpServer:
         # A thread that waits in accept is woken by this, not by close alone.
         self._listener.shutdown(socket.SHUT_RDWR)
         self._listener.close()
+        self.hang_up()
+
+    def hang_up(self) -> None:
         for transport in self._transports:
             transport.close()
 
