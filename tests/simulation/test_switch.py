@@ -10,11 +10,13 @@ from functools import lru_cache
 
 import pytest
 
+from gitops_ctl.cni.worker import unit
 from gitops_ctl.talos import machineconfig, pending
 from gitops_ctl.talos.configdocuments import split_documents
 from tests.support.simulation_counts import RUNS
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_search import Search
+from tests.support.switch_scripted import scripted_target
 from tests.support.switch_stories import STORIES, Story, doubled, end_of, explorer_of, to_enabled, to_replaced
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
@@ -36,6 +38,11 @@ _EXPLORERS: dict[str, Search] = {}
 def explorer(request: pytest.FixtureRequest) -> Callable[[Story], Search]:
     """The explorer of a story; each has one reference run."""
     return lambda story: _EXPLORERS.setdefault(story.name, explorer_of(story))
+
+
+@pytest.fixture(autouse=True)
+def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(unit, "Target", scripted_target)
 
 
 @pytest.fixture(autouse=True)

@@ -14,7 +14,6 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from gitops_ctl.cni.worker import unit
 from gitops_ctl.cni.worker.credentials import Credentials
 from gitops_ctl.cni.worker.machine import MachineLink, MachineSpec, problem_of
 from gitops_ctl.cni.worker.probe import ProbeOptions
@@ -40,6 +39,11 @@ from tests.support.target_cluster_fakes import APPS, IMAGE, FakeMachine, FakeTar
 DAEMONSETS = ("apps", "daemonsets")
 _TARGET: ContextVar[KubeClient] = ContextVar("target")
 """The client of the worker in whose task a unit is made."""
+
+
+def scripted_target(clock: Clock, **_: object) -> "ScriptedTarget":
+    """Stands for `Target` of the worker's units, for the time of a test."""
+    return ScriptedTarget(_TARGET.get(), clock)
 
 
 class ScriptedTarget(FakeTarget):
@@ -172,7 +176,6 @@ class RealWorker(Process[World]):
             probe=ProbeOptions("off"),
             pace=Pace(),
         )
-        unit.Target = lambda clock, **_: ScriptedTarget(_TARGET.get(), clock)  # type: ignore[assignment,misc]
         self._room = WorkerRoom(ports, namespace=NAMESPACE)
 
     def start(self) -> None:
