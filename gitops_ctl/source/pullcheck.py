@@ -114,7 +114,7 @@ class _Check:
         findings, errors, warnings = findings_of(in_reading_order(problems))
         brought = brought_in(store, request=self._request(merged), policy=policy)
         documents = BlobDocuments(store, cache=self._cache, policy_path=order.policy_path)
-        changes = changes_of(documents, changed, policy_path=order.policy_path)
+        changes = changes_of(documents, changed, policy_path=order.policy_path, policy=policy)
         trusted = brought.signed and not order.is_fork
         touched = list(_touched(base, head)) if trusted else []
         plans = plans_of(touched, base, head, now=order.now)

@@ -1,8 +1,8 @@
 """From changed paths to judged changes: which verb, on which path, for which document (gitops.md, sections 4.3 and 4.4).
 
 Documents are compared by identity, not by path: one that leaves a path and appears at another in the same commit is one
-document, and both paths need `edit`.  A file that is no known document has `edit`, or `delete` when it goes.  A document
-that can no longer be read has gone: nothing slips out of judgement through a file that nobody can parse.
+document, and both paths need `edit`, as far as `moves` calls it a move.  A file that is no known document has `edit`, or `delete`
+when it goes.  A document that can no longer be read has gone: nothing slips out of judgement through a file that nobody can parse.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -18,7 +18,8 @@ from gitops_ctl.git.entries import TreeEntry
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import PathChange
 from gitops_ctl.trust import kindverbs  # noqa: F401  importing it teaches the verbs of the product's kinds
-from gitops_ctl.trust.rulebook import POLICY_KIND
+from gitops_ctl.trust.moves import moves
+from gitops_ctl.trust.rulebook import POLICY_KIND, TrustPolicy
 from gitops_ctl.trust.verbs import WHOLE, Fields, authorised_fields, verbs_between
 
 NO_BLOB = "0" * 40
@@ -128,10 +129,13 @@ def _errors(loaded: Loaded) -> set[tuple[ErrorCode, str, str, ObjectId | None]]:
     return {(each.code, each.message, each.pointer, each.object) for each in loaded.problems if each.is_error}
 
 
-def changes_of(documents: BlobDocuments, paths: Iterable[PathChange], *, policy_path: str) -> tuple[Change, ...]:
+def changes_of(
+    documents: BlobDocuments, paths: Iterable[PathChange], *, policy_path: str, policy: TrustPolicy | None
+) -> tuple[Change, ...]:
     """Every (path, verb, kind) of the changed paths, each once, by path.
 
-    Where a rule may ask who the author is there is one for each document: they can have different authors.
+    Where a rule may ask who the author is there is one for each document: they can have different authors.  `policy` is that
+    of the first-parent line; it says what is a move.
 
     Raises:
         NotFound, Refused: a blob cannot be read.
@@ -143,7 +147,7 @@ def changes_of(documents: BlobDocuments, paths: Iterable[PathChange], *, policy_
     blobs = {each.change.path: each.change.new.id if each.change.new else NO_BLOB for each in changed}
     found: dict[tuple[str, str, GroupKind | None, ObjectId | None], Change] = {}
     told: set[str] = set()
-    for path, kind, name, verbs in _document_changes(changed):
+    for path, kind, name, verbs in _document_changes(changed, policy=policy):
         for verb, pointers in verbs.items():
             whose = name if authorised_fields(kind, verb) is not None else None
             found.setdefault((path, verb, kind, whose), Change(path, verb, kind, name, pointers, blobs[path]))
@@ -160,12 +164,14 @@ def changes_of(documents: BlobDocuments, paths: Iterable[PathChange], *, policy_
     return tuple(sorted(found.values(), key=lambda change: change.path))
 
 
-def _document_changes(changed: Sequence[_Read]) -> Iterator[tuple[str, GroupKind, ObjectId, Fields]]:
+def _document_changes(
+    changed: Sequence[_Read], *, policy: TrustPolicy | None
+) -> Iterator[tuple[str, GroupKind, ObjectId, Fields]]:
     """(path, kind, identity, verbs) of each document that differs; a moved one once for each of its two paths."""
     old = _by_name((each.change.path, document) for each in changed for document in each.old.documents)
     new = _by_name((each.change.path, document) for each in changed for document in each.new.documents)
     for name in dict.fromkeys((*old, *new)):
-        for before, after in _pairs(old.get(name, []), new.get(name, [])):
+        for before, after in _pairs(old.get(name, []), new.get(name, []), policy=policy):
             verbs = verbs_between(before[1].tree if before else None, after[1].tree if after else None)
             present = after or before
             assert present is not None
@@ -187,17 +193,17 @@ def _by_name(placed: Iterable[_Placed]) -> Mapping[_Name, list[_Placed]]:
     return found
 
 
-def _pairs(old: Sequence[_Placed], new: Sequence[_Placed]) -> Iterator[tuple[_Placed | None, _Placed | None]]:
-    """Old and new versions that belong together: those of one path first, then the rest in order."""
-    left, right = list(old), list(new)
-    for before in old:
-        after = next((candidate for candidate in right if candidate[0] == before[0]), None)
-        if after is not None:
+def _pairs(
+    old: Sequence[_Placed], new: Sequence[_Placed], *, policy: TrustPolicy | None
+) -> Iterator[tuple[_Placed | None, _Placed | None]]:
+    """Old and new versions that belong together: those of one path in their order, and those that moved."""
+    origins = moves(dict(reversed(old)), dict(reversed(new)), policy=policy)
+    left = list(old)
+    for after in new:
+        path = origins.pop(after[0], after[0])
+        before = next((candidate for candidate in left if candidate[0] == path), None)
+        if before is not None:
             left.remove(before)
-            right.remove(after)
-            yield before, after
-    for place in range(max(len(left), len(right))):
-        yield (
-            left[place] if place < len(left) else None,
-            right[place] if place < len(right) else None,
-        )
+        yield before, after
+    for before in left:
+        yield before, None

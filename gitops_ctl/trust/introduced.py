@@ -62,7 +62,8 @@ def last_change(store: ObjectStore, *, request: RangeRequest, document: Document
     """
     lines = Lines(store, root=request.root.commit, tip=request.tip)
     blobs = BlobDocuments(store, cache=cache.documents, policy_path=request.policy_path)
-    looks = Introducers(store, documents=blobs, judged=lambda: lines.judged)
+    policies = Policies(store, path=request.policy_path, cache=cache.policies)
+    looks = Introducers(store, documents=blobs, lines=lines, policies=policies)
     return looks.of_field(document.id, "", path=document.file, commit=request.tip)
 
 
@@ -87,7 +88,7 @@ class _Builder:
         self._judge = judge
         self._lines = lines
         self._newest = newest
-        self._looks = Introducers(store, documents=blobs, judged=lambda: lines.judged)
+        self._looks = Introducers(store, documents=blobs, lines=lines, policies=judge.policies)
 
     def add(self, document: Document, *, commit: str) -> None:
         wanted = followed_fields(document.tree, kind=document.id.group_kind)

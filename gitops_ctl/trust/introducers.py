@@ -1,18 +1,22 @@
 """Which commit gave a file, or a field of a document, its present value (gitops.md, section 4.6, "Introducer").
 
-Values are followed by the identity of the document, so a move introduces nothing anew.  At a merge the first parent that has
-the same value is followed.  What stood in the tree of the pinned root, or below it, has no introducer.
+Values are followed by the identity of the document, so what `moves` calls a move introduces nothing anew.  At a merge the first
+parent that has the same value is followed.  What stood in the tree of the pinned root, or below it, has no introducer.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.git.entries import TreeEntry
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import entry_at, tree_changes
 from gitops_ctl.trust.changes import BlobDocuments
+from gitops_ctl.trust.lines import Lines
+from gitops_ctl.trust.moves import Firsts, moves
+from gitops_ctl.trust.policies import Policies
 from gitops_ctl.trust.verbs import value_at
 
 
@@ -31,13 +35,15 @@ class Introducers:
     Args:
         store: the objects.
         documents: the documents of single files.
-        judged: gives every commit above the pinned root; a walk ends where it leaves them.  Asked for at the first walk.
+        lines: the commits above the pinned root; a walk ends where it leaves them.
+        policies: by commit; they say what is a move.
     """
 
-    def __init__(self, store: ObjectStore, *, documents: BlobDocuments, judged: Callable[[], Collection[str]]) -> None:
+    def __init__(self, store: ObjectStore, *, documents: BlobDocuments, lines: Lines, policies: Policies) -> None:
         self._store = store
         self._documents = documents
-        self._judged = judged
+        self._lines = lines
+        self._policies = policies
 
     def of_file(self, path: str, *, commit: str) -> str | None:
         """The commit that gave the file the content that it has in the tree of `commit`."""
@@ -77,7 +83,7 @@ class Introducers:
 
     def _walk(self, start: str, follows: Callable[[str, str], bool]) -> str | None:
         commit = start
-        judged = self._judged()
+        judged = self._lines.judged
         while commit in judged:
             parents = self._store.links(commit).parents
             same = next((parent for parent in parents if follows(commit, parent)), None)
@@ -104,13 +110,20 @@ class Introducers:
             found = self._found(self._documents.of(place.path, entry), name, pointer, path=place.path, blob=entry.id)
             if found is not None:
                 return found
-        for change in tree_changes(self._store, self._tree(parent), self._tree(child)):
-            if change.old is not None and change.path != place.path:
-                documents = self._documents.of(change.path, change.old)
-                found = self._found(documents, name, pointer, path=change.path, blob=change.old.id)
-                if found is not None and all(one.id != name for one in self._documents.of(change.path, change.new)):
-                    return found
-        return None
+        changes = {one.path: one for one in tree_changes(self._store, self._tree(parent), self._tree(child))}
+        old = self._firsts(name, ((path, one.old) for path, one in changes.items()))
+        if not old:
+            return None
+        new = self._firsts(name, ((path, one.new) for path, one in changes.items()))
+        origin = moves(old, new, policy=self._policies.at(self._lines.line_of(child).first_parent)).get(place.path)
+        if origin is None:
+            return None
+        return self._found((old[origin],), name, pointer, path=origin, blob=old[origin].blob)
+
+    def _firsts(self, name: ObjectId, files: Iterable[tuple[str, TreeEntry | None]]) -> Firsts:
+        return {
+            path: one for path, entry in files for one in reversed(self._documents.of(path, entry)) if one.id == name
+        }
 
     def _found(
         self, documents: Collection[Document], name: ObjectId, pointer: str, *, path: str, blob: str

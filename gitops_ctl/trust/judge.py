@@ -201,7 +201,8 @@ class Judge:
         self._require_one_policy(paths)
         decisions: tuple[Decision, ...] = ()
         if not self._is_plainly_allowed(raw, who=who, paths=paths):
-            changes = changes_of(self._documents, paths, policy_path=self.scope.policy_path)
+            policy = self.policies.at(line.first_parent)
+            changes = changes_of(self._documents, paths, policy_path=self.scope.policy_path, policy=policy)
             decisions = self._decisions(raw, who=who, changes=changes, line=line)
         self._require_sound_policy(raw)
         return Accepted(
@@ -418,7 +419,7 @@ class Judge:
             return ()
 
     def _introducers(self) -> Introducers:
-        return Introducers(self._store, documents=self._documents, judged=lambda: self._lines.judged)
+        return Introducers(self._store, documents=self._documents, lines=self._lines, policies=self.policies)
 
     def _unauthorised(self, commit: str, message: str, *, hint: str = "") -> CommitRefused:
         return CommitRefused(message, code=ErrorCode.PATH_NOT_AUTHORISED, commit=commit, hint=hint)

@@ -41,7 +41,7 @@ def verbs_of(repo: RepoBuilder, old: Mapping[str, str], new: Mapping[str, str]) 
     with ObjectStore.open(repo.git_dir) as store:
         documents = BlobDocuments(store, cache=DocumentCache(), policy_path=POLICY_PATH)
         changed = tree_changes(store, repo.tree(first), repo.tree(second))
-        found = changes_of(documents, changed, policy_path=POLICY_PATH)
+        found = changes_of(documents, changed, policy_path=POLICY_PATH, policy=None)
     return sorted((change.path, change.verb, str(change.kind or "")) for change in found)
 
 

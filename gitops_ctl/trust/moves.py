@@ -1,0 +1,43 @@
+"""Which documents of a change moved, for the judge and for whoever follows a value back (gitops.md, sections 4.4 and 4.6).
+
+A move needs `edit` alone and keeps every introducer.  So it is one only where the policy asks the same at both paths, for all that it
+takes to remove the document and to write it.  Anything else is a removal and a new document.  Pure.
+"""
+
+from collections.abc import Mapping
+from typing import TypeAlias
+
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.trust.rulebook import PolicyRule, TrustPolicy
+from gitops_ctl.trust.verbs import verbs_between
+
+Firsts: TypeAlias = Mapping[str, Document]
+"""Changed files to their first declaration of one identity."""
+
+
+def moves(old: Firsts, new: Firsts, *, policy: TrustPolicy | None) -> dict[str, str]:
+    """New path to old path: equal documents first, then the rest by path.  Without a policy every path is like any other."""
+    left, came = sorted(old.keys() - new.keys()), sorted(new.keys() - old.keys())
+    equal: dict[str, list[str]] = {}
+    for path in reversed(left):
+        equal.setdefault(old[path].digest, []).append(path)
+    pairs = {path: found.pop() for path in came if (found := equal.get(new[path].digest))}
+    pairs.update(zip(sorted(set(came) - pairs.keys()), sorted(set(left) - set(pairs.values())), strict=False))
+    return {
+        path: origin
+        for path, origin in pairs.items()
+        if policy is None or _asks_the_same(policy, (origin, path), old=old[origin], new=new[path])
+    }
+
+
+def _asks_the_same(policy: TrustPolicy, paths: tuple[str, str], *, old: Document, new: Document) -> bool:
+    # What the old version holds counts too: a field could be taken away where that is easy.
+    verbs = {*verbs_between(old.tree, None), *verbs_between(None, old.tree), *verbs_between(None, new.tree)} - {"edit"}
+    kind = new.gvk.group_kind
+    return all(
+        len({_terms(policy.rule_for(path=path, verb=verb, kind=kind), verb) for path in paths}) == 1 for verb in verbs
+    )
+
+
+def _terms(rule: PolicyRule | None, verb: str) -> tuple[frozenset[str], int, bool] | None:
+    return None if rule is None else (frozenset(rule.roles), rule.threshold, rule.is_distinct(verb))
