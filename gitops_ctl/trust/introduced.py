@@ -110,6 +110,9 @@ class _Builder:
         if found is None:
             return "it stands there since the pinned root, so nobody introduced it"
         origin, path = found
+        if verb == "consent" and path.rpartition("/")[0] != document.file.rpartition("/")[0]:
+            # The same identity in another folder may be another object, of another cluster.
+            return f"it was given in {origin} for {path}, in another folder: take it out, and write it again in a later commit"
         line = self._lines.line_of(origin)
         change = Change(path, verb, document.gvk.group_kind, document.id, (pointer,), "")
         person = self._judge.introducer(origin, near=line, change=change)

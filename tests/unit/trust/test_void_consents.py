@@ -161,3 +161,15 @@ def test_a_revoked_key_ends_the_effects_and_after_a_new_root_the_consent_is_nobo
     story.accepted = None
     found = provenance(story)
     assert found.of(CLUSTER, CONFIRM_SWITCH) is None
+
+
+@pytest.mark.parametrize(("file", "counts"), [("clusters/south/one.yaml", False), ("clusters/north/new.yaml", True)])
+def test_a_consent_counts_only_in_the_folder_where_it_was_given(
+    story: Story, team: Team, file: str, counts: bool
+) -> None:
+    north, agreed = "clusters/north/one.yaml", cluster("replaced", "replaced")
+    story.repo.commit({north: agreed}, delete=[FILE], signer=team["bob"])
+    story.repo.commit({file: agreed}, delete=[north], signer=team["ann"])
+    found, place = provenance(story), CLUSTER._replace(file=file)
+    assert (found.of(place, CONFIRM_SWITCH) is not None) is counts
+    assert (f"for {north}" in found.why_void(place, CONFIRM_SWITCH)) is not counts
