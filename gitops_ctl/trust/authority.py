@@ -140,6 +140,8 @@ def _review_hint(view: View, rule: PolicyRule) -> str:
 
 
 def _consent_hint(change: Change, rule: PolicyRule) -> str:
+    if change.verb == "consent":
+        return "no Consent agrees to a consent: only the reviewers of a merge at the forge reach this threshold"
     return (
         f"let another person of {', '.join(rule.roles)} first commit a Consent with verb {change.verb}, "
         f"path {change.path} and blob {change.blob}"

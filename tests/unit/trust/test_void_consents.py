@@ -173,3 +173,9 @@ def test_a_consent_counts_only_in_the_folder_where_it_was_given(
     found, place = provenance(story), CLUSTER._replace(file=file)
     assert (found.of(place, CONFIRM_SWITCH) is not None) is counts
     assert (f"for {north}" in found.why_void(place, CONFIRM_SWITCH)) is not counts
+
+
+def test_a_consent_of_too_few_persons_is_not_sent_for_a_document_that_cannot_help(tmp_path: Path, team: Team) -> None:
+    story = Story.begin(tmp_path / "two", team.policy(ROLES, rules=OF_TWO))
+    story.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
+    assert "only the reviewers of a merge at the forge" in story.judge().message
