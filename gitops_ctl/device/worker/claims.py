@@ -272,10 +272,11 @@ def _foreign_unrest(leaf: Leaf, stage: str, seen: Look) -> str:
     """
     if stage == "PrimaryActivation" and leaf.claim("StandbyActivation") is not None:
         return ""
+    if stage in ACTIVATIONS:
+        return seen.unrest
     state = seen.install.value
     others = tuple(one for one in state.versions if not matches_target(one.name, leaf.target_version))
-    gaps = seen.install.gaps if stage in ACTIVATIONS else ()
-    return replace(seen, install=Seen(replace(state, versions=others), gaps)).unrest
+    return replace(seen, install=Seen(replace(state, versions=others), ())).unrest
 
 
 async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denial | None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.leaf_world import ODD
+from tests.support.leaf_world import NEW, ODD
 
 UNSAVED = '<native xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><hostname>renamed</hostname></native>'
 
@@ -135,3 +135,10 @@ async def test_what_somebody_else_began_after_an_install_holds_back_the_next_req
         come_to_rest(device)
     await world.run()
     assert world.status["phase"] == "Succeeded"
+
+
+async def test_an_activation_of_the_target_that_somebody_else_began_holds_back_ours(build):
+    world = build()
+    await world.grant()
+    after(world, "Install", 1, lambda device: device.update(pending=NEW))
+    await held_back(world, "DeviceNotQuiescent", ["Install"])
