@@ -7,7 +7,7 @@ import asyncio
 from contextlib import AsyncExitStack, suppress
 from typing import Final
 
-from gitops_ctl.core.conditions import Condition, condition_of, is_true
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, condition_of, cut, is_true
 from gitops_ctl.core.errors import Conflict, GitopsError
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
 from gitops_ctl.device.gnoi import SoftwareSession
@@ -185,7 +185,8 @@ def _installed(work: Work, leaf: Leaf, stage: str, outcome: Outcome) -> JsonObje
         case Unknown(message, sent, completed):
             size = leaf.status.get("sourceSize")
             known = sent if not completed or not isinstance(size, int) else size
-            return {"phase": "TransferInterrupted", "message": message, **_progress(known, size)}
+            said = cut(message, limit=MESSAGE_LIMIT)
+            return {"phase": "TransferInterrupted", "message": said, **_progress(known, size)}
 
 
 def _transferred(leaf: Leaf, stage: str, version: str, sent: int) -> list[Condition]:

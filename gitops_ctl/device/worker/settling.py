@@ -5,7 +5,7 @@ Nothing here changes the device.  `observing` judges, this module looks and writ
 
 from dataclasses import replace
 
-from gitops_ctl.core.conditions import Condition, condition_of, is_true
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, condition_of, cut, is_true
 from gitops_ctl.core.jsonvalue import JsonValue, text_at
 from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.worker import leafstatus
@@ -155,7 +155,7 @@ async def _after(work: Work, seen: Look, judgement: Judgement, *, phase: str) ->
 async def _ended_or_waiting(work: Work, seen: Look, judgement: Wait | End, *, phase: str) -> float:
     if isinstance(judgement, Wait):
         shown = "Verifying" if phase == "AwaitingReachability" and seen.verified is not None else phase
-        members = {"phase": shown, "message": judgement.why, **_sight(work, seen)}
+        members = {"phase": shown, "message": cut(judgement.why, limit=MESSAGE_LIMIT), **_sight(work, seen)}
         changed = {name: value for name, value in members.items() if work.leaf.status.get(name) != value}
         await _write(work, changed | _reachable(work, away=judgement.away))
         return work.ports.poll_s

@@ -328,6 +328,15 @@ async def test_the_refusal_of_a_commit_reaches_the_status_with_what_avoids_the_r
     assert world.condition("CommitAccepted")["reason"] == "CommitRefused"
 
 
+async def test_a_long_answer_of_the_switch_is_cut_to_what_the_status_takes(build):
+    world = build()
+    world.switch.fault("error", on="install-commit", errors=[{"tag": "operation-failed", "message": "x" * 900}] * 20)
+    await world.grant()
+    await world.run(hours=0.3)
+    assert "`install commit` by hand" in world.status["message"]
+    assert world.status["message"].endswith("…")
+
+
 async def test_a_commit_by_hand_makes_good_for_one_that_got_no_answer(build):
     world = build()
     world.switch.fault("drop-before", on="install-commit")
