@@ -11,6 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.sync.order import CRD, NAMESPACE
 from gitops_ctl.sync.prune import PruneSpec
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
 from gitops_ctl.sync.recovery import load_record
@@ -123,5 +124,8 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     pruned = await remove_unlisted(removal, tuple(memory.entries.values()), memory=memory, total=len(memory.entries))
     # With the Sync gone nobody would look after what was kept on purpose: it stays, without us.
     released = await remover.release([memory.entries[item] for item in pruned.kept], owner=world.listing.owner_of(sync))
-    pruned.dropped = (*pruned.dropped, *released.gone)
+    # Its entry is what keeps a namespace or a definition from going, as long as a further round may judge one.
+    left = memory.entries.keys() - {*pruned.dropped, *released.gone}
+    if all(item.group_kind not in (NAMESPACE, CRD) for item in left):
+        pruned.dropped = (*pruned.dropped, *released.gone)
     return pruned

@@ -103,3 +103,33 @@ def moved(group: str) -> dict[str, Any]:
             "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
         },
     }
+
+
+async def test_a_namespace_that_was_not_let_go_at_once_still_takes_no_kept_object_along(
+    site: Bench, monkeypatch: pytest.MonkeyPatch
+):
+    meta = {"name": "data", "namespace": "app", "annotations": {"gitops-ctl.dev/prune": "disabled"}}
+    space = document({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": "app"}})
+    site.push({"space.yaml": space, "data.yaml": document({"apiVersion": "v1", "kind": "ConfigMap", "metadata": meta})})
+    await site.sync(prune=PRUNE, deletionPolicy="Delete")
+    await site.until_ready()
+    real, outages = site.manager.patch_merge, [Unavailable("the server did not answer")]
+
+    async def patch_merge(path: str, *arguments: Any, **more: Any) -> Any:
+        if path.endswith("/namespaces/app") and outages:
+            raise outages.pop()
+        return await real(path, *arguments, **more)
+
+    async def is_deleted() -> bool:
+        found = await site.get("namespaces", "app", namespace="")
+        return found is None or "deletionTimestamp" in found["metadata"]
+
+    async def over() -> bool:
+        return await site.admin.find(site.sync_path()) is None or await is_deleted()
+
+    monkeypatch.setattr(site.manager, "patch_merge", patch_merge)
+    monkeypatch.setattr("gitops_ctl.sync.finalize.AGAIN_S", 0.1)
+    await site.admin.delete(site.sync_path())
+    await until(over, what="the Sync is gone")
+    assert not outages
+    assert not await is_deleted()
