@@ -13,8 +13,9 @@ from typing import Final
 from gitops_ctl.documents.collection import DocumentSet, FileReader, assemble, first_errors, load_directory
 from gitops_ctl.documents.loader import Loaded, LoadLimits, load
 from gitops_ctl.documents.tree import TreeFile
+from gitops_ctl.git.entries import DIRECTORY
 from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import DEFAULT_LIMITS, KnownFolders, TreeLimits, walk_tree
+from gitops_ctl.git.tree import DEFAULT_LIMITS, KnownFolders, TreeLimits, entry_at, walk_tree
 
 __all__ = ["DocumentCache", "DocumentSet", "first_errors", "load_directory", "load_set"]
 
@@ -115,6 +116,7 @@ def load_set(
     known = cache.known_set(key, limits=tree_limits)
     if known is not None:
         return known
+    folder = _first_link(store, tree, folder) or folder
     with cache.walking:
         walked = walk_tree(store, tree, path=folder, limits=tree_limits, known=cache.folders)
         entries = [TreeFile(*entry) for entry in walked]
@@ -128,3 +130,12 @@ def load_set(
     found = assemble(FileReader(read, load_one), entries, path=folder, tree=tree)
     cache.keep_set(key, found, limits=tree_limits, dropped=dropped)
     return found
+
+
+def _first_link(store: ObjectStore, tree: str, folder: str) -> str:
+    """A symlink or submodule above the folder, empty for none: it is refused in its place, or the folder would look emptied."""
+    for above in (folder[:end] for end, character in enumerate(folder) if character == "/"):
+        entry = entry_at(store, tree, above)
+        if entry is None or entry.mode != DIRECTORY:
+            return "" if entry is None or entry.is_file else above
+    return ""

@@ -415,6 +415,24 @@ async def test_G18_a_folder_that_became_a_symlink_is_refused_and_its_objects_sta
     assert await names_of(site) == {"a", "b"}
 
 
+async def test_G18_a_symlink_above_the_path_is_refused_and_the_objects_stay(site: Bench) -> None:
+    site.push({"sites/north/a.yaml": site.config_map("a")})
+    await site.sync(path="sites/north", prune={**PRUNE, "allowEmpty": True})
+    await site.until_ready()
+    site.repo.git("mv", "sites", "shared")
+    (site.repo.path / "sites").symlink_to("shared")
+    commit = site.push()
+
+    async def seen() -> bool:
+        return commit in str(await site.status())
+
+    await until(seen, what="the commit is looked at")
+    await site.until_idle()
+    assert await names_of(site) == {"a"}
+    (held,) = await site.until_held("DocumentInvalid")
+    assert (held["file"], held["message"]) == ("sites", "a symlink to 'shared' is not followed")
+
+
 async def test_an_object_that_is_handed_over_without_an_apply_is_kept_when_its_document_goes(site: Bench) -> None:
     site.push({"a.yaml": site.config_map("a"), "b.yaml": site.config_map("b")})
     await site.sync(prune=PRUNE)
