@@ -104,7 +104,7 @@ def select(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], byt
     problems = [problem for rules in ignores for problem in rules.problems]
     by_folder = {rules.folder: rules for rules in ignores}
     for entry in listed:
-        if _is_skipped(entry.path, below=path):
+        if _is_skipped(entry.path, below=path) and not _is_linked_ignore_file(entry, below=path):
             continue
         if _is_ignored(entry.path, by_folder):
             if is_document_name(entry.path):
@@ -172,6 +172,12 @@ def _is_skipped(file: str, *, below: str) -> bool:
         return file != below
     inside = file[len(below) + 1 :] if below else file
     return inside.startswith(".") or "/." in inside
+
+
+def _is_linked_ignore_file(entry: Entry, *, below: str) -> bool:
+    """It hides nothing, and that must be told: its name begins with a dot."""
+    folder = entry.path.removesuffix(IGNORE_FILE)
+    return is_symlink(entry) and has_ignore_name(entry.path) and not _is_skipped(folder, below=below)
 
 
 def _is_ignored(file: str, by_folder: dict[str, IgnoreRules]) -> bool:

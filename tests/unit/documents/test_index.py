@@ -141,6 +141,12 @@ def test_symlinks_and_odd_names_are_reported_and_not_followed(repo):
     assert found.unreadable["folder"].message == "a symlink to '../elsewhere' is not followed"
 
 
+def test_an_ignore_file_that_is_a_symlink_is_refused_where_it_would_count(repo):
+    files = dict.fromkeys(("site/.gitops-ctlignore", "site/.old/.gitops-ctlignore"), "../ignore")
+    found = load_tree(repo, files, path="site", modes=dict.fromkeys(files, pygit2.enums.FileMode.LINK))
+    assert list(found.unreadable) == ["site/.gitops-ctlignore"]
+
+
 def test_G16_a_submodule_under_the_path_is_refused_unless_it_is_ignored(repo):
     files, modes = {"a.yaml": config_map("a"), "vendor": "a commit"}, {"vendor": pygit2.enums.FileMode.COMMIT}
     assert load_tree(repo, files, modes=modes).unreadable["vendor"].message == "a submodule is not followed"
