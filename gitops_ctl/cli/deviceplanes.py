@@ -5,7 +5,7 @@ import uuid
 from collections.abc import Callable
 from contextlib import AbstractContextManager, closing, nullcontext
 
-from gitops_ctl.cli.deviceworker import Settings
+from gitops_ctl.cli.devicesettings import Settings
 from gitops_ctl.device.addresses import AddressRules
 from gitops_ctl.device.gnoi import GnoiClient
 from gitops_ctl.device.imagesources import ImageSources

@@ -8,13 +8,13 @@ import re
 import sys
 from collections import Counter
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeVar
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 import click
 
 from gitops_ctl.cli.deviceoptions import Network
+from gitops_ctl.cli.devicesettings import SPOOL_LIMIT, Settings
 from gitops_ctl.cli.working import work_until
 from gitops_ctl.core.memory import forbid_core_dumps
 from gitops_ctl.core.process import asked_to_end
@@ -38,34 +38,6 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 _DIGEST: Final = re.compile(r"sha256:[0-9a-f]{64}")
 _MOST_NETWORKS: Final = 16
-_SPOOL_LIMIT: Final = 16 * 2**30
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Settings:
-    """What the command line decides; each is an option of the same name."""
-
-    plane: Literal["network", "node"]
-    namespace: str
-    kubeconfig: Path | None = None
-    context: str | None = None
-    lease_namespace: str = ""
-    read_only: bool = False
-    template_digest: str
-    journal_dir: Path
-    spool_dir: Path
-    spool_limit: int = _SPOOL_LIMIT
-    image_source_allow: tuple[str, ...] = ()
-    unsaved_configuration: Literal["block", "warn"] = "block"
-    evidence_freshness: int = DEFAULT_OBSERVATION_AGE_S
-    worker_poll: float = 15.0
-    preflight_interval: float = 3600.0
-    secret_interval: float = 300.0
-    heartbeat_interval: float = 60.0
-    node_lease_interval: float = 10.0
-    start_spread: float = 10.0
-    health_address: str = "127.0.0.1:0"
-    metrics_address: str = ""
 
 
 def _seconds(name: str, default: float, text: str, *, least: float = 0.1) -> Callable[[F], F]:
@@ -102,7 +74,7 @@ def _seconds(name: str, default: float, text: str, *, least: float = 0.1) -> Cal
     help="Images on their way to devices.",
 )
 @click.option(
-    "--spool-limit", type=click.IntRange(min=1), default=_SPOOL_LIMIT, show_default=True, help="Bytes of all images."
+    "--spool-limit", type=click.IntRange(min=1), default=SPOOL_LIMIT, show_default=True, help="Bytes of all images."
 )
 @click.option(
     "--image-source-allow",

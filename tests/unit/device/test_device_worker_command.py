@@ -9,7 +9,8 @@ import pytest
 from click.testing import CliRunner
 
 from gitops_ctl.cli.deviceplanes import intervals_of, journal_of, make_room, new_uuid
-from gitops_ctl.cli.deviceworker import Settings, _apps, _count, device
+from gitops_ctl.cli.devicesettings import Settings
+from gitops_ctl.cli.deviceworker import _apps, _count, device
 from gitops_ctl.device.worker.identity import Who
 from gitops_ctl.device.worker.networkroom import NetworkRoom
 from gitops_ctl.device.worker.noderoom import NodeRoom

@@ -1,0 +1,36 @@
+"""What `gitops-ctl worker device` is told, for the command and for what puts its planes together."""
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final, Literal
+
+from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
+
+SPOOL_LIMIT: Final = 16 * 2**30
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Settings:
+    """What the command line decides; each is an option of the same name."""
+
+    plane: Literal["network", "node"]
+    namespace: str
+    kubeconfig: Path | None = None
+    context: str | None = None
+    lease_namespace: str = ""
+    read_only: bool = False
+    template_digest: str
+    journal_dir: Path
+    spool_dir: Path
+    spool_limit: int = SPOOL_LIMIT
+    image_source_allow: tuple[str, ...] = ()
+    unsaved_configuration: Literal["block", "warn"] = "block"
+    evidence_freshness: int = DEFAULT_OBSERVATION_AGE_S
+    worker_poll: float = 15.0
+    preflight_interval: float = 3600.0
+    secret_interval: float = 300.0
+    heartbeat_interval: float = 60.0
+    node_lease_interval: float = 10.0
+    start_spread: float = 10.0
+    health_address: str = "127.0.0.1:0"
+    metrics_address: str = ""
