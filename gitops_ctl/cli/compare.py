@@ -225,6 +225,7 @@ class _Comparing:
             return Removals(tuple(_gone(entry.id, Action.KEPT, text) for entry in found), blocked=text)
         seen = dict(await _bounded(found, self._see))
         others = await self.others()
+        recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
         spec = self._question.sync.spec.prune
         facts = PruneFacts(
             self._question.listing.owner_of(self._question.sync),
@@ -235,7 +236,7 @@ class _Comparing:
             )
             - {""},
             enabled=spec.enabled,
-            declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others),
+            declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others, recorded),
             plural_of=self._discovery.plural_of,
         )
         sorted_ = survivors(found, facts=facts)

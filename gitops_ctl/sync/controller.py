@@ -86,6 +86,7 @@ class SyncController:
         self._world.units.pop(key, None)
         self._world.statuses.pop(key, None)
         self._world.listing.forget(key)
+        self._world.let_go(key)
         await self._world.clusters.forget(key)
         for other in self._world.syncs.all():
             # Whoever waited for an object of the Sync that is gone may have it now.

@@ -11,7 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.sync.order import CRD, NAMESPACE
+from gitops_ctl.sync.order import HOLDERS
 from gitops_ctl.sync.prune import PruneSpec
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
 from gitops_ctl.sync.recovery import load_record
@@ -118,7 +118,7 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
         spec=PruneSpec(True, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
         own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
         consent_commit=consent.commit if consent else "",
-        declared=others.keys(),
+        declared=others.keys() | await world.listing.recorded_by_others(sync, going=memory.entries.values()),
         plural_of=discovery.plural_of,
     )
     pruned = await remove_unlisted(removal, tuple(memory.entries.values()), memory=memory, total=len(memory.entries))
@@ -126,6 +126,6 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     released = await remover.release([memory.entries[item] for item in pruned.kept], owner=world.listing.owner_of(sync))
     # Its entry is what keeps a namespace or a definition from going, as long as a further round may judge one.
     left = memory.entries.keys() - {*pruned.dropped, *released.gone}
-    if all(item.group_kind not in (NAMESPACE, CRD) for item in left):
+    if all(item.group_kind not in HOLDERS for item in left):
         pruned.dropped = (*pruned.dropped, *released.gone)
     return pruned

@@ -17,7 +17,8 @@ from gitops_ctl.documents.problem import in_reading_order
 from gitops_ctl.documents.setrules import judge_set, without_echoes
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state
-from gitops_ctl.sync.model import Desired, DesiredState, OwnerId
+from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId
+from gitops_ctl.sync.order import HOLDERS
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 Load = Callable[[AcceptedRevision, str], DocumentSet]
@@ -145,14 +146,27 @@ class Listing:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
         """
         found: dict[ObjectId, set[OwnerId]] = {}
-        for other in list(self._syncs()):
-            if other.metadata.uid == sync.metadata.uid or other.metadata.deletion_timestamp:
-                continue
-            if _cluster_of(other) != _cluster_of(sync):
-                continue
-            for item in await self._lists(other, discovery):
-                found.setdefault(item, set()).add(self.owner_of(other))
+        for other in self._beside(sync):
+            if not other.metadata.deletion_timestamp:
+                for item in await self._lists(other, discovery):
+                    found.setdefault(item, set()).add(self.owner_of(other))
         return found
+
+    async def recorded_by_others(self, sync: Sync, *, going: Iterable[Entry]) -> frozenset[ObjectId]:
+        """What other Syncs of the same cluster still have, declared or not: they keep it, or their guards do.
+
+        It is read only when one of `going` could take something along.
+
+        Raises:
+            GitopsError: an inventory cannot be read.
+        """
+        if all(entry.id.group_kind not in HOLDERS for entry in going):
+            return frozenset()
+        return frozenset().union(*[await self._recorded(other) for other in self._beside(sync)])
+
+    def _beside(self, sync: Sync) -> list[Sync]:
+        others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)
+        return [other for other in others if _cluster_of(other) == _cluster_of(sync)]
 
     async def _lists(self, sync: Sync, discovery: Discovery) -> frozenset[ObjectId]:
         revision = self.revision_of(sync)

@@ -18,6 +18,8 @@ RBAC_GROUP: Final = "rbac.authorization.k8s.io"
 _BINDINGS: Final = frozenset({GroupKind(RBAC_GROUP, "RoleBinding"), GroupKind(RBAC_GROUP, "ClusterRoleBinding")})
 NAMESPACE: Final = GroupKind("", "Namespace")
 CRD: Final = GroupKind("apiextensions.k8s.io", "CustomResourceDefinition")
+HOLDERS: Final = frozenset({NAMESPACE, CRD})
+"""With one of these the server deletes all that lies in it, or is of its kind."""
 SERVICE_ACCOUNT: Final = GroupKind("", "ServiceAccount")
 
 _STAGES: Final[Mapping[GroupKind, Stage]] = {

@@ -13,7 +13,7 @@ from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, Mode, OwnerId, Seen, Unseen, View
-from gitops_ctl.sync.order import CRD, NAMESPACE, Deletion
+from gitops_ctl.sync.order import CRD, HOLDERS, NAMESPACE, Deletion
 
 SMALL_SET: Final = 5
 """A set of at most this many objects is not measured by its share."""
@@ -70,7 +70,7 @@ class PruneFacts:
         listed_elsewhere: whether another Sync lists an object, so that dropping it is letting go.  Until that one has taken
             it over, the entry stays: whatever carries our mark is in our inventory.
         live_uids: UIDs of the objects that the unit keeps; one UID under two groups is one object (R11).
-        declared: what this unit and others speak of.
+        declared: what this unit speaks of, and what others speak of or have on record.
         plural_of: the resource name of a kind, empty when it is not served.
     """
 
@@ -152,7 +152,7 @@ def survivors(found: Iterable[Entry], *, facts: PruneFacts) -> Survivors:
             terminating.append(entry.id)
         else:
             doomed.append(Deletion(entry, seen))
-    if any(item.entry.id.group_kind in (NAMESPACE, CRD) for item in doomed):
+    if any(item.entry.id.group_kind in HOLDERS for item in doomed):
         promised = {entry.id for entry in entries if entry.keep}.intersection(unknown)
         holders = _holders({*kept, *promised, *facts.declared}, facts)
         for holder in holders.keys() & {item.entry.id for item in doomed}:

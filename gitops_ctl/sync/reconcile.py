@@ -355,6 +355,7 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
         own = await job.world.listing.document_of(sync, discovery=job.discovery)
         consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
         spec = sync.spec.prune
+        recorded = await job.world.listing.recorded_by_others(sync, going=found)
         removal = Removal(
             owner=job.world.listing.owner_of(sync),
             remover=job.remover,
@@ -368,7 +369,7 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
             waits=waiting_for(found, unsure=job.unsure),
             delay_s=to_seconds(spec.delay or "0s"),
             now_s=job.now_s,
-            declared=declared_beside(found, state=state, entries=run.entries).union(job.others),
+            declared=declared_beside(found, state=state, entries=run.entries).union(job.others, recorded),
             plural_of=job.discovery.plural_of,
         )
         pruned = await remove_unlisted(removal, found, memory=memory, total=len(run.entries))
@@ -385,6 +386,7 @@ async def _drop(job: _Work, run: Pass, dropped: Iterable[ObjectId]) -> None:
         job.memory.before.pop(item, None)
     if gone:
         await run.save()
+        job.world.let_go(job.memory.key)
         for key, other in job.world.units.items():
             if key != job.memory.key and other.state is not None and not other.state.objects.keys().isdisjoint(gone):
                 job.world.wake(key)  # it may have waited for us to let go

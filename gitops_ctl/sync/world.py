@@ -21,6 +21,7 @@ from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.clusters import Clusters
 from gitops_ctl.sync.listing import Listing
 from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.sync.order import HOLDERS
 from gitops_ctl.sync.unit import Memory
 
 SYNC: Final = Resource(GroupVersionKind(GROUP, VERSION, "Sync"), "syncs", namespaced=True)
@@ -144,6 +145,13 @@ class World:
         if memory is not None:
             memory.dirty.add(item)
             self.wake(owner.key)
+
+    def let_go(self, unit: NamespacedName) -> None:
+        """A unit has fewer objects on record: a namespace or a definition that another one kept for them may go now."""
+        for key, memory in self.units.items():
+            if key != unit and any(item.group_kind in HOLDERS for item in memory.unlisted_s):
+                memory.read_at_s = -math.inf  # also a pass that is at work just now must be followed by another
+                self.wake(key)
 
     def lost(self, unit: NamespacedName) -> None:
         """A kind can be seen no longer: the unit reads what it has of it by name, now and not at its interval."""

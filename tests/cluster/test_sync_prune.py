@@ -458,3 +458,28 @@ async def test_a_namespace_stays_while_an_object_in_it_is_declared_or_kept(site:
         assert status["counts"]["kept"] == kept
         assert f"would take along ConfigMap/{space}/data" in (await site.condition())["message"]
         assert (await site.get("namespaces", space, namespace=""))["status"]["phase"] == "Active"
+
+
+async def test_a_namespace_waits_for_the_guard_of_the_sync_whose_objects_lie_in_it(site: Bench) -> None:
+    space = f"{site.namespace}-app"
+    files = {
+        "site/space.yaml": document({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": space}}),
+        "app/data.yaml": site.config_map("data").replace(site.namespace, space),
+    }
+    site.push({**files, "site/a.yaml": site.config_map("a")})
+    await site.sync(path="site", prune=PRUNE)
+    await site.until_ready()
+    await site.sync("app", path="app", prune=PRUNE)
+    await site.until_ready("app")
+    site.push(delete=list(files))
+    await site.until_reason("PruneBlocked", name="app")
+    await site.until_ready()
+    await site.request()  # nothing is due after this pass
+    assert f"would take along ConfigMap/{space}/data" in (await site.condition())["message"]
+    await site.sync("app", path="app", prune={**PRUNE, "allowEmpty": True})
+
+    async def goes() -> bool:
+        found = await site.get("namespaces", space, namespace="")
+        return found is None or found["status"]["phase"] == "Terminating"
+
+    await until(goes, what="the namespace follows its last object")
