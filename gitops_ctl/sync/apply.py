@@ -95,6 +95,10 @@ class Outage:
             )
 
 
+_MIXED = "the document does not fit what was edited by hand; undo that edit, or delete the object: "
+"""An apply leaves the fields of others alone, and an entry of a list whose key was edited is theirs."""
+
+
 def encoded_body(desired: Desired) -> bytes:
     """The JSON that is sent for an object."""
     return _encode(desired.body())
@@ -147,7 +151,8 @@ async def apply_one(action: Apply, *, target: Target) -> Applied:
     except BlockedError as error:
         return _held(action, error.code, error.message, retry=True, reason=ErrorCode.APPLY_REFUSED.reason)
     except GitopsError as error:
-        return _held(action, ErrorCode.APPLY_REFUSED, error.message)
+        is_mixed = action.why is Why.DRIFTED and isinstance(error, ServerRefused) and bool(error.fields)
+        return _held(action, ErrorCode.APPLY_REFUSED, f"{_MIXED if is_mixed else ''}{error.message}")
 
 
 def _held(action: Apply, code: ErrorCode, message: str, *, retry: bool = False, reason: str = "") -> Applied:

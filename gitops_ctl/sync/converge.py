@@ -34,7 +34,7 @@ from gitops_ctl.sync.model import (
 )
 from gitops_ctl.sync.order import CRD, NAMESPACE, in_waves
 from gitops_ctl.sync.prune import before_growth
-from gitops_ctl.sync.unit import Memory
+from gitops_ctl.sync.unit import Memory, Tried
 
 ESTABLISHED_S: Final = 10.0
 """How long a pass waits for a definition; then its custom resources are held and tried again."""
@@ -138,11 +138,15 @@ def _hold_if_waiting(run: Pass, action: Apply) -> bool:
     reason = missing_need(run, action.desired)
     if reason:
         desired = action.desired
-        run.held[action.id] = Held(action.id, ErrorCode.DEPENDENCY_NOT_READY, reason, desired.file, desired.line)
-        run.memory.hold(
-            run.held[action.id], digest=desired.digest, retry=True, now_s=run.now_s, interval_s=run.interval_s
-        )
+        held = Held(action.id, ErrorCode.DEPENDENCY_NOT_READY, reason, desired.file, desired.line)
+        _hold(run, desired, held, retry=True)
     return bool(reason)
+
+
+def _hold(run: Pass, desired: Desired, held: Held, *, retry: bool) -> None:
+    run.held[desired.id] = held
+    tried = Tried.of(desired, run.see(desired.id, desired.gvk))
+    run.memory.hold(held, tried=tried, retry=retry, now_s=run.now_s, interval_s=run.interval_s)
 
 
 def missing_need(run: Pass, desired: Desired) -> str:
@@ -179,8 +183,7 @@ def _note(run: Pass, item: Applied) -> None:
     memory, desired = run.memory, item.action.desired
     run.applied.append(item)
     if item.held is not None:
-        run.held[item.id] = item.held
-        memory.hold(item.held, digest=desired.digest, retry=item.retry, now_s=run.now_s, interval_s=run.interval_s)
+        _hold(run, desired, item.held, retry=item.retry)
         return
     memory.release(item.id)
     if item.view is None:

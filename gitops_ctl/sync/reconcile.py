@@ -30,7 +30,7 @@ from gitops_ctl.sync.recovery import load_record, write_again_if_gone
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
 from gitops_ctl.sync.remove import Remover
 from gitops_ctl.sync.summarise import Drifted, Outcome
-from gitops_ctl.sync.unit import Memory
+from gitops_ctl.sync.unit import Memory, Tried
 from gitops_ctl.sync.waiting import Waiting, judge_health
 from gitops_ctl.sync.world import World
 from gitops_ctl.trust.provenance import AcceptedRevision
@@ -296,7 +296,8 @@ async def _plan(job: _Work) -> Plan:
         memory.release(item)
     held, applies = list(planned.held), []
     for action in planned.applies:
-        waiting = None if job.found.forced else memory.is_waiting(action.desired, now_s=job.now_s)
+        tried = Tried.of(action.desired, job.see(action.id, action.desired.gvk))
+        waiting = None if job.found.forced else memory.is_waiting(action.id, tried=tried, now_s=job.now_s)
         if waiting is not None:
             held.append(waiting)
         elif not _is_postponed(job, action):

@@ -2,11 +2,12 @@
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from typing import Self
 
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.sync.drift import Heat
 from gitops_ctl.sync.inventory import InventoryStore, Record
-from gitops_ctl.sync.model import Desired, DesiredState, Entry, Health, Held, View
+from gitops_ctl.sync.model import Desired, DesiredState, Entry, Health, Held, Seen, View
 from gitops_ctl.sync.summarise import Drifted
 
 
@@ -16,6 +17,18 @@ class Retry:
 
     due_s: float
     times: int = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Tried:
+    """The declared digest, and the UID of the live object: what one object refused, the next one of its name may take."""
+
+    digest: str
+    uid: str
+
+    @classmethod
+    def of(cls, desired: Desired, seen: Seen) -> Self:
+        return cls(desired.digest, seen.uid if isinstance(seen, View) else "")
 
 
 RETRY_S = 1.0
@@ -29,7 +42,7 @@ class Memory:
     Attributes:
         record: the inventory as it is stored; None when it must be read.
         state: what Git asks for; `before` is what was last applied of each object by this process.
-        held: objects that an apply refused, with the declared digest that was refused.
+        held: objects that an apply refused, each with what was tried.
         dirty: objects of which an informer reported a change since the last plan.
         read: objects that are read by name, as they were last seen.
         judged: health by an expression, for a version of an object.
@@ -46,7 +59,7 @@ class Memory:
     record: Record | None = None
     state: DesiredState | None = None
     before: dict[ObjectId, Desired] = field(default_factory=dict)
-    held: dict[ObjectId, tuple[Held, str]] = field(default_factory=dict)
+    held: dict[ObjectId, tuple[Held, Tried]] = field(default_factory=dict)
     retries: dict[ObjectId, Retry] = field(default_factory=dict)
     dirty: set[ObjectId] = field(default_factory=set)
     read: dict[ObjectId, View | None] = field(default_factory=dict)
@@ -72,12 +85,12 @@ class Memory:
     def shards(self) -> int:
         return len(self.record.shards) if self.record is not None else 0
 
-    def hold(self, held: Held, *, digest: str, retry: bool, now_s: float, interval_s: float) -> None:
+    def hold(self, held: Held, *, tried: Tried, retry: bool, now_s: float, interval_s: float) -> None:
         """Remember a refusal: tried again soon when it may go by itself, else at the interval."""
         item = held.id
         times = self.retries[item].times + 1 if item in self.retries else 1
         wait_s = min(RETRY_CAP_S, RETRY_S * 2.0 ** min(times - 1, 10)) if retry else interval_s
-        self.held[item] = (held, digest)
+        self.held[item] = (held, tried)
         self.retries[item] = Retry(now_s + wait_s, times)
 
     def release(self, item: ObjectId) -> None:
@@ -85,10 +98,10 @@ class Memory:
         self.held.pop(item, None)
         self.retries.pop(item, None)
 
-    def is_waiting(self, desired: Desired, *, now_s: float) -> Held | None:
-        """The reason why an object is not tried now: it was refused with the same content, and its time has not come."""
-        found = self.held.get(desired.id)
-        retry = self.retries.get(desired.id)
-        if found is None or retry is None or found[1] != desired.digest or now_s >= retry.due_s:
+    def is_waiting(self, item: ObjectId, *, tried: Tried, now_s: float) -> Held | None:
+        """The reason why an object is not tried now: the same was refused, and its time has not come."""
+        found = self.held.get(item)
+        retry = self.retries.get(item)
+        if found is None or retry is None or found[1] != tried or now_s >= retry.due_s:
             return None
         return found[0]

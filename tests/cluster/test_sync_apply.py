@@ -458,3 +458,17 @@ async def test_a_sync_is_ready_again_as_soon_as_its_dependency_is(site: Bench) -
     await site.until_reason("DependencyNotReady")
     await site.sync("base", path="base")
     await site.until_ready()
+
+
+async def test_a_repair_that_does_not_fit_a_hand_edit_says_so_and_follows_the_deletion_at_once(site: Bench) -> None:
+    meta, spec = {"name": "syslog", "namespace": site.namespace}, {"ports": [{"port": 514, "protocol": "UDP"}]}
+    site.push({"syslog.yaml": document({"apiVersion": "v1", "kind": "Service", "metadata": meta, "spec": spec})})
+    await site.sync()
+    await site.until_ready()
+    edit: Any = [{"op": "replace", "path": "/spec/ports/0/port", "value": 515}]
+    await site.admin.patch_json(site.path("services", "syslog"), edit, manager="kubectl-patch")
+    (held,) = await site.until_held("ApplyRefused")
+    assert held["message"].startswith("the document does not fit what was edited by hand; undo that edit, or delete")
+    await site.admin.delete(site.path("services", "syslog"))
+    await site.until_ready()
+    assert [one["port"] for one in (await site.get("services", "syslog"))["spec"]["ports"]] == [514]
