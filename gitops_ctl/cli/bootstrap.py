@@ -264,7 +264,9 @@ def _write_next_steps(tenant: Tenant, rules: tuple[JsonObject, ...]) -> None:
     rights = applier_rights(tenant.namespace, tenant.service_account, rules=rules)
     sync = yaml.safe_dump(sync_document(tenant), sort_keys=False)
     click.echo(f"\nGitSource and Sync {tenant.namespace}/{tenant.source} are there.  What is left to you:")
-    click.echo(f"\n1. {tenant.account} needs at least these rights; `kubectl apply -f FILE` gives them:\n")
+    give = f"gitops-ctl rights {tenant.sync} -n {tenant.namespace} | kubectl apply -f -"
+    click.echo(f"\n1. {tenant.account} needs at least these rights.  Once the Sync shows its objects as held,")
+    click.echo(f"   `{give}` gives them:\n")
     click.echo(_indented(yaml.safe_dump_all(rights, sort_keys=False)))
     if any(RBAC_GROUP in list_at(rule, "apiGroups") for rule in rules):
         click.echo(

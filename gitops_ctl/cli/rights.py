@@ -7,12 +7,13 @@ import click
 import yaml
 
 from gitops_ctl.api.gitops import parse_sync
+from gitops_ctl.api.sync import Sync
 from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
 from gitops_ctl.cli.installing import applier_rights, required_rules
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.mapper import Mapper, Resource
 from gitops_ctl.kube.transport import KubeClient
@@ -26,7 +27,8 @@ from gitops_ctl.sync.model import OwnerId
 def rights(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
     """Print the least rights of the account of SYNC, for `kubectl apply -f -`.
 
-    They are for the kinds in its inventory, and for those of objects that are held: what it may not apply yet is among them.
+    They are for the kinds in the inventories of all Syncs of that account, and for those of objects that are held: what it may not
+    apply yet is among them.  They hold in every namespace; to confine them, bind the ClusterRole by RoleBindings instead.
     """
     require_namespace(namespace)
     found = run_async(_rights(Target(kubeconfig, context, namespace), name=name))
@@ -45,12 +47,20 @@ async def _rights(target: Target, *, name: str) -> tuple[JsonObject, ...]:
                 hint="its kubeconfig names a user of that cluster: grant the rights there",
             )
         system = await client.get("/api/v1/namespaces/kube-system")
-        source = sync.spec.source_ref.name
-        owner = OwnerId(text_at(system, "metadata", "uid"), target.namespace, source, name)
-        recorded = await recorded_of(client, sync, owner=owner)
+        recorded = await _recorded_for_account(client, sync, cluster=text_at(system, "metadata", "uid"))
         served = await _served(client, {item.group_kind for item in recorded}, subject=subject)
     rules = required_rules((resource.gvk, resource.plural) for resource in served)
     return applier_rights(target.namespace, sync.spec.service_account_name, rules=rules)
+
+
+async def _recorded_for_account(client: KubeClient, sync: Sync, *, cluster: str) -> set[ObjectId]:
+    """The role is named after the account: with the kinds of one Sync alone it would take their rights from the others."""
+    namespace, found = sync.metadata.namespace, set[ObjectId]()
+    for one in map(parse_sync, (await client.list_all(SYNC.path(namespace))).items):
+        if one.spec.service_account_name == sync.spec.service_account_name and one.spec.kube_config_secret_ref is None:
+            owner = OwnerId(cluster, namespace, one.spec.source_ref.name, one.metadata.name)
+            found |= await recorded_of(client, one, owner=owner)
+    return found
 
 
 async def _served(client: KubeClient, kinds: Iterable[GroupKind], *, subject: str) -> list[Resource]:

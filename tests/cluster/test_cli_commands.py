@@ -299,6 +299,15 @@ async def test_rights_are_those_that_the_account_was_seen_to_use_and_those_that_
     assert [tree["kind"] for tree in own] == ["Role", "RoleBinding"]
 
 
+async def test_rights_are_for_all_syncs_of_the_account(world: Product, desk: Desk) -> None:
+    lease = {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": {"name": "a"}}
+    commit = world.push({"more/lease.yaml": yaml.safe_dump(lease)})
+    await world.sync("more", path="more", targetNamespace=world.namespace)
+    await world.until_applied(commit, "more")
+    role, *_ = yaml.safe_load_all((await desk("rights", "more")).out)
+    assert [rule["resources"] for rule in role["rules"]] == [["configmaps"], ["leases"]]
+
+
 async def test_rights_of_a_sync_that_is_not_there_are_one_clear_error(world: Product, desk: Desk) -> None:
     done = await desk("rights", "missing")
     assert (done.code, done.out) == (1, "")
