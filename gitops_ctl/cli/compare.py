@@ -121,6 +121,13 @@ async def _bounded(values: Iterable[ValueT], ask: Callable[[ValueT], Awaitable[A
     return answers
 
 
+def refused_item(desired: Desired, error: ServerRefused, *, as_sync: bool) -> Item:
+    """Our admission policies let only the accounts of Syncs write marks and authorising fields: their no to a person says nothing."""
+    if not as_sync and "ValidatingAdmissionPolicy 'gitops-ctl-" in error.message:
+        return item_of(desired, Action.UNKNOWN, reason=ErrorCode.FORBIDDEN.reason, message=error.message)
+    return _held(desired, ErrorCode.APPLY_REFUSED, error.message)
+
+
 class _Comparing:
     """One comparison; lives for one call of `compare`."""
 
@@ -142,7 +149,7 @@ class _Comparing:
         except (KindNotServed, NamespaceMissing) as error:
             return self._without_ground(desired, error)
         except ServerRefused as error:
-            return _held(desired, ErrorCode.APPLY_REFUSED, error.message)
+            return refused_item(desired, error, as_sync=self._question.account is not None)
         except (BlockedError, TerminalError) as error:
             return item_of(desired, Action.UNKNOWN, reason=error.code.reason, message=error.message)
 

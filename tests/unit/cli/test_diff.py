@@ -4,6 +4,7 @@ import io
 
 import pytest
 
+from gitops_ctl.cli.compare import refused_item
 from gitops_ctl.cli.comparison import (
     Action,
     Comparison,
@@ -20,6 +21,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.kube.answers import ServerRefused
 from gitops_ctl.sync.desired import UnitSpec
 from gitops_ctl.sync.diff import Difference
 from gitops_ctl.sync.model import DesiredState, Held
@@ -203,3 +205,12 @@ def test_the_data_for_programs() -> None:
         "message": "",
         "changes": [{"pointer": "/data/key", "live": None, "wanted": "1"}],
     }
+
+
+@pytest.mark.parametrize(
+    ("policy", "as_sync", "action"),
+    [("gitops-ctl-owner-marks", False, "unknown"), ("gitops-ctl-owner-marks", True, "held"), ("other", False, "held")],
+)
+def test_what_our_policies_refuse_to_a_person_is_not_known_of_the_sync(policy: str, as_sync: bool, action: str) -> None:
+    error = ServerRefused(f"ValidatingAdmissionPolicy '{policy}' with binding '{policy}' denied request", status=403)
+    assert refused_item(desired(), error, as_sync=as_sync).action == action
