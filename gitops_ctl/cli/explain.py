@@ -181,7 +181,14 @@ def _state(sync: JsonObject, wanted: ObjectId) -> dict[str, JsonValue]:
             fields = ", ".join(map(str, pointers)) if isinstance(pointers, (list, tuple)) else ""
             fields += f" and {int_at(entry, 'more')} more fields" if int_at(entry, "more") else ""
             return {"drift": f"{text_at(entry, 'change')} {fields} {text_at(entry, 'manager')}".strip()}
-    return {"drift": "none reported", **_beyond_the_list(sync)}
+    return {"drift": "none reported", **_kept(sync, wanted), **_beyond_the_list(sync)}
+
+
+def _kept(sync: JsonObject, wanted: ObjectId) -> dict[str, JsonValue]:
+    """What is kept is named in the message of Ready alone."""
+    message = text_at(condition_of(object_at(sync, "status"), "Ready") or EMPTY, "message")
+    kept = message.partition("kept on purpose: ")[2]
+    return {"kept": kept} if f"{wanted}: " in kept else {}
 
 
 def _beyond_the_list(sync: JsonObject) -> dict[str, JsonValue]:

@@ -8,14 +8,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, Place, load
 from gitops_ctl.documents.problem import Problem, in_reading_order
-from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
+from gitops_ctl.documents.shape import GIT_ONLY_KINDS
 from gitops_ctl.documents.tree import TreeFile, select
-from gitops_ctl.documents.units import unit_folders, unit_of
+from gitops_ctl.documents.units import declared_twice, unit_folders, unit_of
 from gitops_ctl.documents.worktree import bytes_of, control_files, scan
 
 _GIT_ONLY_NAMES = frozenset(kind.kind for kind in GIT_ONLY_KINDS)
@@ -172,8 +171,8 @@ def _split_repeated(
         in_unit.setdefault((known.id, unit_of(known.file, folders=folders)), known)
         known = in_unit.setdefault((document.id, unit_of(document.file, folders=folders)), document)
         if known is not document:
-            message = f"{document.id} is declared twice, first in {known.file}:{known.line}"
-            problems.append(document.problem(Flaw(ErrorCode.DUPLICATE_IDENTITY, message)))
+            flaw = declared_twice(document.id, file=document.file, first=(known.file, known.line))
+            problems.append(document.problem(flaw))
     return tuple(first.values()), tuple(twins.values()), tuple(problems)
 
 

@@ -11,7 +11,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.charts import in_charts
@@ -21,7 +20,7 @@ from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import check_references
 from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.documents.tree import select
-from gitops_ctl.documents.units import SYNC, unit_folders, unit_of
+from gitops_ctl.documents.units import SYNC, declared_twice, unit_folders, unit_of
 from gitops_ctl.documents.worktree import WorkFile, bytes_of, control_files, scan
 
 if TYPE_CHECKING:
@@ -220,8 +219,8 @@ def _between(root: Path, shown: Sequence[FileReport], *, declared: frozenset[Obj
         for node, line in zip(report.nodes, report.lines, strict=True):
             known = first.setdefault(node.id, (report, line))
             if known != (report, line):
-                message = f"{node.id} is declared twice, first in {known[0].path}:{known[1]}"
-                flaws.append((report, node.id, line, Flaw(ErrorCode.DUPLICATE_IDENTITY, message)))
+                flaw = declared_twice(node.id, file=report.path, first=(known[0].path, known[1]))
+                flaws.append((report, node.id, line, flaw))
     nodes = [node for report in shown for node in report.nodes if first[node.id][0] is report]
     for name, flaw in check_references(nodes, declared=declared):
         flaws.append((*_with_line(first[name], name), flaw))

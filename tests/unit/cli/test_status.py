@@ -194,3 +194,10 @@ def test_explain_says_when_a_status_lists_a_part_of_what_is_held_and_how_many_fi
     }
     assert _state(tree, ObjectId("", "ConfigMap", "lab", "b")) == {"drift": "Changed /data/x and 7 more fields kubectl"}
     assert _state({"status": {"counts": {"held": 0}}}, other) == {"drift": "none reported"}
+
+
+def test_explain_says_why_an_object_is_kept() -> None:
+    why = f"{NAME}: its annotation disables prune"
+    sync: JsonObject = {"status": {"conditions": [{"type": "Ready", "message": f"applied; kept on purpose: {why}"}]}}
+    assert _state(sync, NAME)["kept"] == why
+    assert "kept" not in _state(sync, ObjectId.parse("ConfigMap/lab/other"))
