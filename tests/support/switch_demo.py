@@ -78,11 +78,11 @@ class Demo:
 
 
 def start_demo(folder: Path, *options: str, name: str = "cni") -> Demo:
-    """Start the demo of that name, in a state folder of its own."""
+    """Start the demo of that name, in a state folder of its own, and as a script starts a job in its background."""
     output = folder / "told.txt"
     environment = {**os.environ, "XDG_STATE_HOME": str(folder / "state")}
     with output.open("w") as stream:
-        argv = [sys.executable, "-m", "gitops_ctl", "demo", name, *options]
+        argv = ["sh", "-c", 'trap "" INT; exec "$@"', "sh", sys.executable, "-m", "gitops_ctl", "demo", name, *options]
         process = subprocess.Popen(
             argv, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=stream, stderr=stream, text=True
         )

@@ -25,8 +25,12 @@ _keep = click.option("--keep", is_flag=True, help="Leave everything running unti
 def demo(context: click.Context, *, keep: bool) -> None:
     """Show the main job: from a signed commit to the cluster, and what is refused on the way."""
     # SIGTERM ends it as Ctrl-C does: its folder, which holds keys, is removed.
-    before = signal.signal(signal.SIGTERM, lambda *_: signal.raise_signal(signal.SIGINT))
-    context.call_on_close(partial(signal.signal, signal.SIGTERM, before))
+    # A job in the background of a script inherits SIGINT as ignored.
+    for number, handler in (
+        (signal.SIGINT, signal.default_int_handler),
+        (signal.SIGTERM, lambda *_: signal.raise_signal(signal.SIGINT)),
+    ):
+        context.call_on_close(partial(signal.signal, number, signal.signal(number, handler)))
     if context.invoked_subcommand is None:
         asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=click.echo))
     elif keep:
