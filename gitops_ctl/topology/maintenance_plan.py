@@ -123,7 +123,8 @@ def _of_session(seen: MaintenanceSeen, session: JsonObject) -> MaintenanceStep:
     if holder == own:
         return _acknowledged(seen, session, "the Node is guarded for this session")
     other = f"held by {holder}" if holder else "free"
-    why = f"the session of {own} has no resolved outcome, and the Lease is {other}: the session stays until it has one"
+    lacks = "resolved outcome" + (" while the claim journal is lost" if _is_history_lost(seen.device) else "")
+    why = f"the session of {own} has no {lacks}, and the Lease is {other}: the session stays until it has one"
     return MaintenanceStep(guard=True, session=None, condition=_blocked(why))
 
 
@@ -138,7 +139,9 @@ def _is_over(seen: MaintenanceSeen, session: JsonObject) -> bool:
     if _is_gone(seen, session) or seen.leaf is None:
         # A leaf goes only after it was settled; in a restored cluster it may be missing, and then the lock still stands.
         return not object_at(seen.device, "status", "topologyLock")
-    return is_resolved(seen.leaf) or (_is_given_up(seen.leaf) and not _is_history_lost(seen.device))
+    if _is_closed(seen.leaf):
+        return True
+    return (_is_resolved(seen.leaf) or _is_given_up(seen.leaf)) and not _is_history_lost(seen.device)
 
 
 def _is_gone(seen: MaintenanceSeen, session: JsonObject) -> bool:
@@ -157,11 +160,15 @@ def _is_history_lost(device: JsonObject) -> bool:
     return text_at(device, "status", "workerReport", "journal", "state", default="Ready") != "Ready"
 
 
-def is_resolved(leaf: JsonObject) -> bool:
-    """Whether the outcome of a leaf is known for good (13.7), or was attested for."""
+def _is_closed(leaf: JsonObject) -> bool:
+    """Whether a leaf gave its device back, or was attested for (11.6)."""
     status = object_at(leaf, "status")
-    if text_at(status, "managerAdmission", "state") == "Settled" or "managerRecovery" in status:
-        return True
+    return text_at(status, "managerAdmission", "state") == "Settled" or "managerRecovery" in status
+
+
+def _is_resolved(leaf: JsonObject) -> bool:
+    """Whether the outcome of the claims that a leaf shows is known for good (13.7)."""
+    status = object_at(leaf, "status")
     is_ended = text_at(status, "phase") in _TERMINAL and bool(text_at(status, "completionTime"))
     return is_ended and (not has_open_claim(leaf))
 

@@ -29,6 +29,7 @@ from gitops_ctl.core.jsonvalue import objects_at, text_at
 from gitops_ctl.local.product import LocalManager
 from gitops_ctl.local.supervise import Exit, ProcessSpec
 from gitops_ctl.local.supervisor import stop_supervisor
+from gitops_ctl.rollout.ledger.lock import device_path
 from gitops_ctl.rollout.proposals.wanted import APPROVAL
 from tools.peers.iosxe.state import DeviceFile
 
@@ -47,6 +48,8 @@ PURPOSE = f"{APPROVAL}/{NAMESPACE}/{RELEASE.name}"
 WORKER = "worker-network"
 ONCE = ["Install", "Activate", "Commit"]
 OUTAGE_S = 120
+BLOCKED_S = 90
+"""Longer than a heartbeat of a Node, which is all that a restored campaign waits for before it goes on."""
 
 
 class Site:
@@ -107,6 +110,14 @@ class Site:
             return holds()
 
         await self.world.until(claim, asked)
+
+    async def let_pass(self, seconds: float) -> None:
+        end_s = self.stage.clock.boot_s() + seconds
+        await self.until(f"{seconds} s have passed", lambda: self.stage.clock.boot_s() > end_s)
+
+    async def journal_state(self, name: str) -> str:
+        device = await self.world.client.get(device_path(NAMESPACE, name))
+        return text_at(device, "status", "workerReport", "journal", "state")
 
     async def until_sent(self, name: str, method: str) -> None:
         await self.until(f"{name} got its {method}", lambda: method in self.sent(name))
@@ -194,6 +205,9 @@ async def test_after_a_restore_without_the_journal_the_switch_is_blocked_and_not
     await site.restore()
     await site.keepers[WORKER].start()
     await site.until_target(CANARY, phase="Blocked", reason="ClaimHistoryLost")
+    await site.let_pass(BLOCKED_S)
+    await site.until_target(CANARY, phase="Blocked", reason="ClaimHistoryLost")
+    assert [await site.journal_state(name) for name in NAMES] == ["HistoryLost", "HistoryLost", "Ready"]
     assert [site.sent(name) for name in NAMES] == [ONCE, ["Install", "Activate"], []]
 
 
@@ -222,8 +236,7 @@ async def test_while_the_api_server_is_away_for_minutes_nothing_is_sent_and_then
     await site.until_sent(CANARY, "Activate")
     async with site.outage():
         site.reboot(CANARY)
-        end_s = site.stage.clock.boot_s() + OUTAGE_S
-        await site.until("the outage is over", lambda: site.stage.clock.boot_s() > end_s)
+        await site.let_pass(OUTAGE_S)
         assert [site.sent(name) for name in NAMES] == [["Install", "Activate"], [], []]
     await site.assert_each_is_upgraded_once()
 

@@ -139,6 +139,24 @@ def test_D06_after_a_restore_without_the_journal_the_device_is_blocked_until_two
 
 
 @stories("reload")
+def test_D06_without_the_journal_a_leaf_that_succeeds_by_looking_keeps_its_device_and_stops_the_campaign(
+    search: Search,
+) -> None:
+    at = next(at for at in search.points if (at.verb, at.peer) == ("Activate", "edge-2"))
+    end = search.restore(Restore(at, _point(search, "intent", "InstallCommit"), with_journal=False))
+    assert (end.attested, end.leaves[0], end.phase) == (("Blocked/ClaimHistoryLost",), "Succeeded", "Failed")
+
+
+@stories("reload")
+def test_D06_without_the_journal_a_switch_that_holds_the_image_is_blocked_though_the_backup_has_no_leaf(
+    search: Search,
+) -> None:
+    at = _point(search, "Activate")
+    end = search.restore(Restore(at, search.points[0], with_journal=False))
+    assert (end.targets[0], end.leaves, _sent(search)) == ("Blocked/ClaimHistoryLost", (), ["Install"])
+
+
+@stories("reload")
 def test_without_the_journal_a_cancelled_target_is_not_called_untouched(search: Search) -> None:
     at, to = _point(search, "Activate"), _point(search, "intent", "PrimaryInstall")
     end = search.restore(Restore(at, to, with_journal=False, cancels=True))

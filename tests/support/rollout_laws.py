@@ -154,7 +154,7 @@ class Laws:
         self.require(_is_in_maintenance(status) or (is_commit and self.is_restored), f"{sent} outside of maintenance")
         reported = status["workerReport"]["journal"]
         self.require((reported["id"], reported["state"]) == (world.worker.journal.id, "Ready"), f"{sent}: {reported}")
-        call = (world.worker.journal.id, leaf["metadata"]["annotations"][names.RESERVATION_ID], stage)
+        call = (leaf["metadata"]["annotations"][names.RESERVATION_ID], stage)
         self.require(call not in self._sent, f"{stage} is sent to {device} a second time")
         self._sent += (call,)
 

@@ -17,7 +17,7 @@ from gitops_ctl.device.installstream import Content, InstallOrder, InstallTerms
 from gitops_ctl.device.journal import Disk, Journal
 from gitops_ctl.device.journalrecords import Claim, ClaimKey, Step
 from gitops_ctl.device.spool import Spool
-from gitops_ctl.device.worker.campaigns import has_begun
+from gitops_ctl.device.worker.campaigns import has_begun, orders_for
 from gitops_ctl.device.worker.executor import Executor
 from gitops_ctl.device.worker.identity import Who
 from gitops_ctl.device.worker.maintenance import let_go_of_forgotten
@@ -205,6 +205,7 @@ class Worker:
         taken = Taken(
             lambda: tuple(map(leaf_of, world.leaves(device))),
             lambda: has_begun(f"{device}-uid", [tree for _, tree in store.all(ROLLOUTS)]),
+            lambda: orders_for(f"{device}-uid", [tree for _, tree in store.all(ROLLOUTS)], world.leaves(device)),
         )
         steps = [partial(self._executor.step, place, NamespacedName.of(leaf)) for leaf in world.leaves(device)]
         lease = partial(let_go_of_forgotten, self._equipment, place)

@@ -22,6 +22,7 @@ from gitops_ctl.rollout.plan.campaign_state import CampaignState
 from gitops_ctl.rollout.plan.targets import Target
 from gitops_ctl.rollout.refusal import Refusal
 from gitops_ctl.rollout.steps.grant import ready_for_grant
+from gitops_ctl.rollout.steps.release import HISTORY_LOST
 from gitops_ctl.rollout.steps.settlement import After, Open, Soaking, judged, soak_s
 
 SOON: Final = "NextPass"
@@ -113,7 +114,7 @@ def _unsettled(
     since = _soaking_since(standing)
     found = judged(leaf, after, campaign=campaign, target=target, soaking_since=since)
     if isinstance(found, Open):
-        remedy = _RECOVER if leaf.has_unresolved_claim else ""
+        remedy = _RECOVER if leaf.has_unresolved_claim or found.reason == HISTORY_LOST else ""
         return Unmet(found.reason, found.message, remedy)
     if isinstance(found, Soaking):
         left = max(0, int((found.until - seen.now).total_seconds()))
@@ -190,7 +191,10 @@ def _remedy(reason: str) -> str:
 
 
 _REMEDIES: Final = {
-    "ClaimHistoryLost": "the journal of the worker is gone: see whether its volume was replaced",
+    HISTORY_LOST: (
+        "bring the journal of the worker back; a device that holds the image already waits for that, "
+        "or for a cancel and a new rollout"
+    ),
     "DeviceRetired": "the replacement is a CiscoDevice of its own, in a rollout of its own",
     "PreparedOwnershipRetained": "activate or invalidate the preparation of the other rollout",
     "PreflightPending": "see whether the network worker of the namespace runs",

@@ -38,15 +38,17 @@ class Order:
     """One preflight: of which plan, from where the image comes; `preinstalled` skips what is about the image.
 
     Attributes:
+        version: `targetVersion` of the plan.
         secret: name of the Secret of an sftp source, empty for https.
         secret_uid: that was frozen.
         install_s: `installTimeoutSeconds` of the plan.
         max_bytes_per_s: of the download; 0: as fast as it goes.
-        prepares: the version that is installed and left to a later activation; empty for any other plan.
+        prepares: the version is installed and left to a later activation.
     """
 
     rollout_uid: str
     plan_hash: str
+    version: str
     url: str
     sha256: str
     secret: str
@@ -54,7 +56,7 @@ class Order:
     preinstalled: bool
     install_s: int
     max_bytes_per_s: int = 0
-    prepares: str = ""
+    prepares: bool = False
 
 
 def evidence_for(
@@ -109,6 +111,7 @@ def _order(device_uid: str, rollout: JsonObject, begun: set[tuple[str, str, bool
     return Order(
         rollout_uid=uid,
         plan_hash=text_at(plan, "hash"),
+        version=text_at(asked, "targetVersion"),
         url=text_at(source, "url"),
         sha256=text_at(source, "sha256").removeprefix("sha256:"),
         secret=text_at(source, "secretName"),
@@ -116,7 +119,7 @@ def _order(device_uid: str, rollout: JsonObject, begun: set[tuple[str, str, bool
         preinstalled=activates,
         install_s=int_at(asked, "installTimeoutSeconds", default=INSTALL_S),
         max_bytes_per_s=int_at(targets[0], "maxTransferBytesPerSecond"),
-        prepares=text_at(asked, "targetVersion") if prepares else "",
+        prepares=prepares,
     )
 
 

@@ -10,6 +10,7 @@ from typing import Final
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.device.journal import ClaimHistoryLost, Journal, Reported
+from gitops_ctl.device.operational import InstallState
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, key_of
 from gitops_ctl.fleet.device import JOURNAL_READY, Device
 from gitops_ctl.fleet.leaf import Leaf
@@ -40,6 +41,16 @@ def _claimed(leaf: Leaf) -> Iterable[str]:
     yield from (one.stage for one in leaf.claims)
     if text_at(leaf.status, "installCommit", "requestedAt"):
         yield INSTALL_COMMIT
+
+
+def may_be_activating(install: InstallState, *, version: str) -> bool:
+    """Whether a device that looks quiescent may have accepted the activation of a version: it holds it, and runs another.
+
+    Between the answer to OS.Activate and its first effect a device shows nothing.  A cluster that was restored to before the device's
+    turn has neither leaf nor lock for it, so without the journal the image is the only trace of the campaign.
+    """
+    held = {one.name for one in install.matching(version)}
+    return bool(held) and install.running not in held
 
 
 def history_problem(journal: Journal, device: Device | None, leaf: Leaf) -> str:

@@ -190,7 +190,7 @@ def checks_of(looked: DeviceLook, image: ImageAnswer, order: Order, *, block: bo
     """All checks of one preflight, in the order of the contract."""
     found = [
         preflightchecks.netconf(looked.netconf),
-        imagechecks.unpreparable(looked.running, order.prepares)
+        imagechecks.unpreparable(looked.running, order.version if order.prepares else "")
         or imagechecks.gnoi(looked.gnoi, running=looked.running, absent=looked.absent),
     ]
     if not order.preinstalled:

@@ -16,7 +16,8 @@ from gitops_ctl.device import reads
 from gitops_ctl.device.chassis import require_chassis
 from gitops_ctl.device.journal import Reported
 from gitops_ctl.device.preflightchecks import quiescence_problem
-from gitops_ctl.device.worker.history import NOBODYS, reported_of, unknown_claims
+from gitops_ctl.device.worker.campaigns import Order
+from gitops_ctl.device.worker.history import NOBODYS, may_be_activating, reported_of, unknown_claims
 from gitops_ctl.device.worker.material import Material
 from gitops_ctl.device.worker.place import Equipment, Place, usable
 from gitops_ctl.fleet.device import JOURNAL_READY, Device, device_of
@@ -33,10 +34,12 @@ class Taken:
     Attributes:
         leaves: upgrades of the device.
         by_campaign: whether the status of a campaign says that it has begun with the device, which then has a reservation.
+        coming: campaigns that froze the device and have no upgrade of it, or none that the cluster remembers.
     """
 
     leaves: Callable[[], tuple[Leaf, ...]]
     by_campaign: Callable[[], bool]
+    coming: Callable[[], tuple[Order, ...]]
 
 
 class Reporter:
@@ -140,7 +143,7 @@ class Reporter:
         return device.lock is not None or self._taken.by_campaign() or any(map(_is_open, self._taken.leaves()))
 
     async def _is_quiet(self) -> bool:
-        """Whether the device was seen quiescent at a known version."""
+        """Whether the device was seen quiescent at a known version, without a trace of a campaign that would send it something."""
         try:
             return await self._place.while_loaded(self._look())
         except GitopsError:
@@ -158,7 +161,9 @@ class Reporter:
                 install = await reads.install_state(session)
             async with self._equipment.gnoi.session(material.target) as software:
                 verified = await software.verify()
-        return not quiescence_problem(install, verified=verified.version)
+        if quiescence_problem(install, verified=verified.version):
+            return False
+        return not any(may_be_activating(install.value, version=one.version) for one in self._taken.coming())
 
 
 def _is_open(leaf: Leaf) -> bool:

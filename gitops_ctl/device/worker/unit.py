@@ -34,7 +34,9 @@ class DeviceUnit:
     def __init__(self, equipment: Equipment, place: Place, *, images: Images, known: Known) -> None:
         self.place = place
         self._equipment = equipment
-        taken = Taken(lambda: known.leaves(self._uid), lambda: known.has_begun(self._uid))
+        taken = Taken(
+            lambda: known.leaves(self._uid), lambda: known.has_begun(self._uid), lambda: known.orders(self._uid)
+        )
         reporter = Reporter(equipment, place, taken=taken)
         sampler = Sampler(equipment, place, evidence=known.evidence)
         preflights = Preflights(

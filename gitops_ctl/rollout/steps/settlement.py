@@ -75,8 +75,9 @@ def judged(
     """
     if not leaf.is_outcome_resolved or leaf.completion_time is None:
         return Open("MutationOutcomeUnresolved", _unresolved(leaf))
-    if not leaf.claims and leaf.recovery is None and after.device is not None and journal_is_lost(after.device):
-        return Open(HISTORY_LOST, f"leaf {leaf.name} shows no claim, and {NO_JOURNAL.format(after.device.name)}")
+    if leaf.recovery is None and after.device is not None and journal_is_lost(after.device):
+        # Looking proves the claims that the leaf shows; a restore may have taken later ones, and those of other devices (13.9).
+        return Open(HISTORY_LOST, f"leaf {leaf.name} ended {leaf.phase}, and {NO_JOURNAL.format(after.device.name)}")
     problem = next(_gate(after, leaf.completion_time, campaign, target), "")
     if problem:
         return Open("PostMutationHealthGate", problem)

@@ -217,6 +217,14 @@ def test_while_the_journal_is_lost_an_absent_claim_ends_no_session() -> None:
     assert plan(tree, held=lease(""), operation=leaf(admission="Revoked")).guard
 
 
+def test_while_the_journal_is_lost_only_an_attestation_ends_the_session_of_a_leaf_that_has_ended() -> None:
+    tree = session("Active")
+    tree["status"]["workerReport"] = {"journal": {"id": "a", "sequence": 1, "state": "HistoryLost"}}
+    ended: Any = {"phase": "Succeeded", "completionTime": "2026-02-01T00:00:00Z"}
+    assert plan(tree, held=lease(""), operation=leaf(**ended)).guard
+    assert not plan(tree, held=lease(""), operation=leaf(**ended, managerRecovery={})).guard
+
+
 def test_a_session_whose_leaf_is_gone_ends_though_nobody_lets_the_lease_go() -> None:
     step = plan(session(), held=lease(), operation=None)
     assert step.session is not None
