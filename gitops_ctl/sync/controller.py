@@ -221,14 +221,15 @@ class SyncController:
         )
         world.require()
         shown = {**tree, "status": previous}
-        stored = await write_status(world.client, SYNC, shown, status, manager=FIELD_MANAGER_STATUS)
-        if stored is not None:
-            version, until_s = text_at(stored, "metadata", "resourceVersion"), world.clock.boot_s() + NOTE_S
-            world.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s)
-            self._tell(tree, previous, status, revision=world.listing.revision_of(sync))
-        elif written is None:
-            version = text_at(tree, "metadata", "resourceVersion")
-            world.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s=world.clock.boot_s())
+        with world.writing_status(key):
+            stored = await write_status(world.client, SYNC, shown, status, manager=FIELD_MANAGER_STATUS)
+            if stored is not None:
+                version, until_s = text_at(stored, "metadata", "resourceVersion"), world.clock.boot_s() + NOTE_S
+                world.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s)
+                self._tell(tree, previous, status, revision=world.listing.revision_of(sync))
+            elif written is None:
+                version = text_at(tree, "metadata", "resourceVersion")
+                world.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s=world.clock.boot_s())
 
     def _tell(
         self, tree: JsonObject, previous: JsonObject, status: JsonObject, *, revision: AcceptedRevision | None

@@ -1,7 +1,8 @@
 """What every pass of the room shares: the manager's client, the clusters, the Syncs that exist, and how to wake them."""
 
 import math
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -109,6 +110,7 @@ class World:
     conditions: ConditionGuard = field(default_factory=ConditionGuard)
     units: dict[NamespacedName, Memory] = field(default_factory=dict)
     statuses: dict[NamespacedName, WrittenStatus] = field(default_factory=dict)
+    _shown_in_write: dict[NamespacedName, JsonObject | None] = field(default_factory=dict, init=False)
 
     def unstored(self, name: NamespacedName) -> None:
         """An Inventory is gone: the Sync whose record it was part of writes it again."""
@@ -121,11 +123,27 @@ class World:
             memory.done = ()
             self.wake(key)
 
+    @contextmanager
+    def writing_status(self, key: NamespacedName) -> Iterator[None]:
+        """Around a write of a status and its entry in `statuses`: what the cache shows meanwhile is judged afterwards.
+
+        The watch may be faster than the answer.  Our own status would then pass for a foreign one, and cost a whole pass.
+        """
+        self._shown_in_write[key] = None
+        try:
+            yield
+        finally:
+            if (tree := self._shown_in_write.pop(key)) is not None:
+                self.shown(key, tree)
+
     def shown(self, key: NamespacedName, tree: JsonObject) -> None:
         """The cache shows a Sync: a status that we did not leave so is written again.
 
         Only a process that lost the Lease in the middle of its write leaves one (fault H13).
         """
+        if key in self._shown_in_write:
+            self._shown_in_write[key] = tree
+            return
         written, memory = self.statuses.get(key), self.units.get(key)
         version = text_at(tree, "metadata", "resourceVersion")
         if written is None or memory is None or written.uid != text_at(tree, "metadata", "uid"):

@@ -1,8 +1,14 @@
 """A status that this process did not leave so is written again, without anybody asking for a pass."""
 
 from pathlib import Path
+from typing import Any
+from unittest import mock
 
 from gitops_ctl.api.names import API_VERSION, FIELD_MANAGER_STATUS
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.kube.statuswriter import write_status
+from gitops_ctl.sync import controller
+from gitops_ctl.sync.reconcile import work
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.sync_cluster import fake_bench, until
 
@@ -30,3 +36,25 @@ async def test_H13_a_late_status_of_a_replaced_process_is_put_right(tmp_path: Pa
         assert (await site.status())["lastAppliedRevision"] in (STALE, commit)
         await until(right, what="the status says what is true")
         await site.until_idle()
+
+
+async def test_a_status_of_ours_that_the_watch_shows_before_the_answer_costs_no_second_pass(tmp_path: Path) -> None:
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+        site.push(site.config_maps(1))
+        await site.sync()
+        await site.until_ready()
+        await site.until_idle()
+        passes = mock.AsyncMock(side_effect=work)
+
+        async def answered_late(*arguments: Any, **options: Any) -> Any:
+            stored = await write_status(*arguments, **options)
+            syncs = passes.call_args.args[0].syncs
+            if stored is not None:
+                key = NamespacedName.of(stored)
+                await until(lambda: syncs.tree(key)["status"] == stored["status"], what="the cache shows it")
+            return stored
+
+        with mock.patch.multiple(controller, work=passes, write_status=answered_late):
+            await site.request()
+            await site.until_idle()
+        assert passes.call_count == 1
