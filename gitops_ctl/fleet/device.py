@@ -229,6 +229,12 @@ class Device(Struct, frozen=True):
     spec: JsonObject
     status: JsonObject
 
+    @property
+    def journal_is_lost(self) -> bool:
+        """Whether its worker has another journal than the one that served it (13.9)."""
+        journal = self.worker_report.journal if self.worker_report is not None else None
+        return journal is not None and journal.state != JOURNAL_READY
+
     def condition(self, kind: str) -> DeviceCondition | None:
         """The condition of that type."""
         return next((found for found in self.conditions if found.type == kind), None)

@@ -57,6 +57,7 @@ from gitops_ctl.rollout.steps.invalidation import invalidate
 from gitops_ctl.rollout.steps.leaf_control import push_control
 from gitops_ctl.rollout.steps.ports import Ports
 from gitops_ctl.rollout.steps.recovery import recovered
+from gitops_ctl.rollout.steps.release import HISTORY_LOST
 from gitops_ctl.rollout.steps.target_steps import REARM_BLOCKED, Stepped, Steps
 
 _NOTHING: Final[Mapping[str, Stepped]] = MappingProxyType({})
@@ -338,7 +339,11 @@ class CampaignPass:
         admitted, ends, why, budgets = False, "", "", Budgets()
         stopping = next((one.standing for one in found.values() if one.standing.phase in _STOPS), None)
         if stopping is None:
-            for target in self._open_targets(found):
+            waiting = self._open_targets(found)
+            # Such a device may be about to reload without a reservation, so no budget counts it (ADR 0017).
+            if lost := [target for target in waiting if self._has_lost_history(target)]:
+                waiting, ends = lost, f"waits for {lost[0].device_name}: {HISTORY_LOST}"
+            for target in waiting:
                 answer = self._still_waits(target, budgets) or await admit(
                     self._ports, self._campaign, target, activation=self._run.activation(target), budgets=budgets
                 )
@@ -364,6 +369,10 @@ class CampaignPass:
         return self._passed(
             Standing(phase, targets, message, approved=True, canary_resume=resume), list(found.values())
         )
+
+    def _has_lost_history(self, target: Target) -> bool:
+        device = self._ports.seen_device(NamespacedName(self._campaign.namespace, target.device_name))
+        return device is not None and device.journal_is_lost
 
     def _still_waits(self, target: Target, budgets: Budgets) -> Refusal | None:
         """Never a device with a lock: a pass that was cut off may have left it, and an admission gives it back."""

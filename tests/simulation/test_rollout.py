@@ -15,6 +15,7 @@ import pytest
 from gitops_ctl.device.journal import Journal
 from gitops_ctl.device.worker import lifecycle
 from gitops_ctl.fleet import gate
+from tests.support.admission_world import DEVICES
 from tests.support.rollout_faults import AT_ONCE, FAULTS, At, Event
 from tests.support.rollout_laws import LawBroken
 from tests.support.rollout_persons import ACTIONS
@@ -154,6 +155,17 @@ def test_D06_without_the_journal_a_switch_that_holds_the_image_is_blocked_though
     at = _point(search, "Activate")
     end = search.restore(Restore(at, search.points[0], with_journal=False))
     assert (end.targets[0], end.leaves, _sent(search)) == ("Blocked/ClaimHistoryLost", (), ["Install"])
+
+
+@stories("prepare_and_activate")
+@pytest.mark.parametrize("cancels", [False, True], ids=["left", "given_up"])
+def test_D06_without_the_journal_a_prepared_switch_begins_no_new_history_until_it_is_given_up(
+    search: Search, cancels: bool
+) -> None:
+    prepared = next(at for at in search.points if search.status_at(at).get("phase") == "Succeeded")
+    search.restore(Restore(_point(search, "Activate"), prepared, with_journal=False, cancels=cancels))
+    journal = search.world.stored(DEVICES, "edge-1")["status"]["workerReport"]["journal"]
+    assert (journal["state"], _sent(search)) == ("Ready" if cancels else "HistoryLost", ["Install"])
 
 
 @stories("reload")

@@ -8,7 +8,7 @@ import random
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, replace
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from tests.support.rollout_faults import AT_ONCE, FAULTS, MUTATIONS, SERVER, At, Event
 from tests.support.rollout_laws import LawBroken
@@ -102,6 +102,11 @@ class Search:
     def forget(self) -> None:
         """Count from the beginning, and join no run so far."""
         self.runs, self.joined, self._ends = Counter(), 0, {}
+
+    def status_at(self, at: At) -> Any:
+        """The status of the campaign at a point of the run without a fault."""
+        self.world.go_back(self._moments[at])
+        return self.world.status
 
     def events(self, kinds: Sequence[str], points: Iterable[At] | None = None) -> list[Event]:
         """One of these kinds at every point where it means something."""

@@ -114,7 +114,7 @@ def _unsettled(
     since = _soaking_since(standing)
     found = judged(leaf, after, campaign=campaign, target=target, soaking_since=since)
     if isinstance(found, Open):
-        remedy = _RECOVER if leaf.has_unresolved_claim or found.reason == HISTORY_LOST else ""
+        remedy = _RECOVER if leaf.has_unresolved_claim else _remedy(found.reason)
         return Unmet(found.reason, found.message, remedy)
     if isinstance(found, Soaking):
         left = max(0, int((found.until - seen.now).total_seconds()))
@@ -192,8 +192,8 @@ def _remedy(reason: str) -> str:
 
 _REMEDIES: Final = {
     HISTORY_LOST: (
-        "bring the journal of the worker back; a device that holds the image already waits for that, "
-        "or for a cancel and a new rollout"
+        "give the worker its journal back, or room on its disk; if the journal is gone for good, two persons sign a "
+        "recovery of an open upgrade (`gitops-ctl rollout recover`), and without one the rollout is cancelled (GC4111)"
     ),
     "DeviceRetired": "the replacement is a CiscoDevice of its own, in a rollout of its own",
     "PreparedOwnershipRetained": "activate or invalidate the preparation of the other rollout",

@@ -21,6 +21,7 @@ from gitops_ctl.rollout.campaign.progress import TargetPhase, standings_of
 from gitops_ctl.rollout.plan.campaign_state import CampaignState, campaign_state
 from gitops_ctl.rollout.plan.epochs import Begin, Fence, Publish, decide_epoch
 from gitops_ctl.rollout.plan.targets import Target
+from gitops_ctl.rollout.steps.release import HISTORY_LOST
 from gitops_ctl.rollout.steps.target_steps import REARM_BLOCKED
 
 _STOPS: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
@@ -242,7 +243,8 @@ _RANK: Final = {name: place for place, name in enumerate(("Blocked", "Soaking", 
 def _targets(seen: Seen, campaign: CampaignState) -> Iterator[TargetWhy]:
     standings = standings_of(seen.rollout)
     admitted = [one for one in standings.values() if one.leaf_name and one.reason != REARM_BLOCKED]
-    stopping = next((one.device_name for one in admitted if one.phase in _STOPS), "")
+    lost = [one for one in standings.values() if one.reason == HISTORY_LOST]
+    stopping = next((one.device_name for one in (*admitted, *lost) if one.phase in _STOPS), "")
     waits = _waits_for_canaries(campaign, {uid: one.phase for uid, one in standings.items()})
     for target in campaign.targets:
         standing = standings.get(target.device_uid)

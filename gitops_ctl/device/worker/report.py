@@ -22,7 +22,7 @@ from gitops_ctl.device.worker.material import Material
 from gitops_ctl.device.worker.place import Equipment, Place, usable
 from gitops_ctl.fleet.device import JOURNAL_READY, Device, device_of
 from gitops_ctl.fleet.identity import canonical_identity
-from gitops_ctl.fleet.leaf import Leaf
+from gitops_ctl.fleet.leaf import Leaf, retained
 
 HISTORY_LOST: Final = "HistoryLost"
 
@@ -40,6 +40,10 @@ class Taken:
     leaves: Callable[[], tuple[Leaf, ...]]
     by_campaign: Callable[[], bool]
     coming: Callable[[], tuple[Order, ...]]
+
+    def awaited_versions(self) -> set[str]:
+        """What a campaign may yet activate; the approval for a prepared device may be in Git and not in a restored cluster."""
+        return {one.version for one in self.coming()} | {one.target_version for one in retained(self.leaves())}
 
 
 class Reporter:
@@ -163,7 +167,7 @@ class Reporter:
                 verified = await software.verify()
         if quiescence_problem(install, verified=verified.version):
             return False
-        return not any(may_be_activating(install.value, version=one.version) for one in self._taken.coming())
+        return not any(may_be_activating(install.value, version=one) for one in self._taken.awaited_versions())
 
 
 def _is_open(leaf: Leaf) -> bool:

@@ -84,8 +84,12 @@ class DeviceUnit:
 
     def campaigns_changed(self) -> None:
         """A rollout or a leaf was changed."""
-        for duty in self._duties[1:]:
+        report, *others = self._duties
+        for duty in others:
             duty.ask()
+        device = self.place.device
+        if device is not None and device.journal_is_lost:
+            report.ask()
 
     def journal_changed(self) -> None:
         """A claim of the device was recorded."""

@@ -12,7 +12,7 @@ from typing import Final
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, list_at, object_at, objects_at, text_at
 from gitops_ctl.fleet import names
-from gitops_ctl.fleet.device import JOURNAL_READY, Device
+from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.evidence import Rules, accepted_problem
 from gitops_ctl.fleet.health import HealthProblem, effective_health_time
 from gitops_ctl.fleet.identity import canonical_identity, child_name, observed_identity, reservation_id
@@ -211,7 +211,7 @@ def _observed_problems(looked: Looked, campaign: Campaign) -> Iterator[Problem]:
     device, node = looked.device, looked.node
     if device.retired is not None:
         yield Problem(Reason.RETIRED, f"it was retired by rollout {device.retired.rollout_name}")
-    if looked.history_lost or journal_is_lost(device):
+    if looked.history_lost or device.journal_is_lost:
         yield Problem(Reason.CLAIM_HISTORY_LOST, "the worker lost the journal of its claims for this device")
     if node is not None and node.has_initialisation_guard:
         yield Problem(Reason.INITIALIZATION_GUARD, f"Node {node.name} still has the initialisation guard")
@@ -223,12 +223,6 @@ def _observed_problems(looked: Looked, campaign: Campaign) -> Iterator[Problem]:
     yield from _readiness_problems(device)
     yield from _node_problems(device, node)
     yield from _evidence_problems(device, node, campaign)
-
-
-def journal_is_lost(device: Device) -> bool:
-    """Whether the worker of the device has another journal than the one that served it (13.9)."""
-    report = device.worker_report
-    return report is not None and report.journal is not None and report.journal.state != JOURNAL_READY
 
 
 def _binding_problems(looked: Looked) -> Iterator[Problem]:

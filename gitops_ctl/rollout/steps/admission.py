@@ -28,7 +28,7 @@ from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ledger.transitions import Acquisition, bind_child
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
 from gitops_ctl.rollout.plan.epochs import may_rearm
-from gitops_ctl.rollout.plan.targets import Target, journal_is_lost
+from gitops_ctl.rollout.plan.targets import Target
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.fence import Revocation, fence
 from gitops_ctl.rollout.steps.ports import Ports
@@ -119,7 +119,7 @@ async def _release_leftover(step: _Step, facts: Facts) -> None:
     own = [leaf for leaf in facts.leaves if leaf.binding.reservation_id == claim.reservation_id]
     # Neither a leaf without an admission nor the settled one that prepared the device is one that a recovery could end.
     is_unnamed = all(leaf.admission is None or leaf.is_given_back for leaf in own)
-    if is_unnamed and facts.device is not None and journal_is_lost(facts.device):
+    if is_unnamed and facts.device is not None and facts.device.journal_is_lost:
         if lock is not None or (await step.ports.ledger(step.begun).read()).get(claim.reservation_id) is not None:
             await _tombstone(step, facts)
         return

@@ -21,7 +21,6 @@ from gitops_ctl.rollout.ledger.transitions import (
     revoke_unclaimed_at_epoch,
 )
 from gitops_ctl.rollout.plan.problem import Reason as ProblemReason
-from gitops_ctl.rollout.plan.targets import journal_is_lost
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.ports import Ports
 
@@ -50,7 +49,7 @@ def unclaimed(leaf: Leaf | None, *, uid: str) -> Unclaimed | Refusal:
 async def history_lost(ports: Ports, device_namespace: str, device_name: str) -> Refusal | None:
     """Why an absent claim proves nothing about a device: its worker lost the journal of its claims (13.9); None while it has it."""
     tree = await ports.client.find(device_path(device_namespace, device_name))
-    if tree is None or not journal_is_lost(device_of(tree)):
+    if tree is None or not device_of(tree).journal_is_lost:
         return None
     return Refusal(Reason.NOT_PROVEN, NO_JOURNAL.format(device_name), check=HISTORY_LOST)
 

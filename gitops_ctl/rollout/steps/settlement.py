@@ -23,7 +23,7 @@ from gitops_ctl.rollout.ledger.lock import device_path
 from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.ledger.transitions import Attested, Settled, revoke, settle, settle_by_attestation
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
-from gitops_ctl.rollout.plan.targets import Target, journal_is_lost
+from gitops_ctl.rollout.plan.targets import Target
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.fence import release_target, settle_admission
 from gitops_ctl.rollout.steps.ports import Ports, node_path
@@ -75,7 +75,7 @@ def judged(
     """
     if not leaf.is_outcome_resolved or leaf.completion_time is None:
         return Open("MutationOutcomeUnresolved", _unresolved(leaf))
-    if leaf.recovery is None and after.device is not None and journal_is_lost(after.device):
+    if leaf.recovery is None and after.device is not None and after.device.journal_is_lost:
         # Looking proves the claims that the leaf shows; a restore may have taken later ones, and those of other devices (13.9).
         return Open(HISTORY_LOST, f"leaf {leaf.name} ended {leaf.phase}, and {NO_JOURNAL.format(after.device.name)}")
     problem = next(_gate(after, leaf.completion_time, campaign, target), "")

@@ -379,6 +379,20 @@ async def test_two_persons_end_a_lost_journal_wherever_the_admission_stood(
     assert (campaign.reserved, campaign.world.lock()) == ([], None)
 
 
+async def test_beside_a_device_whose_journal_is_lost_no_other_of_its_wave_is_admitted(campaign: Campaign) -> None:
+    await campaign.once()
+    await campaign.upgrade("edge-1")
+    await campaign.settle("edge-1", 60)
+    campaign.world.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="HistoryLost")
+    campaign.ask(revision=1)
+    await campaign.passes(2)
+    assert (campaign.phases()["edge-3"], campaign.reason("edge-3")) == ("Blocked", "ClaimHistoryLost")
+    assert (campaign.reserved, campaign.status["message"]) == ([], "waits for edge-3: ClaimHistoryLost")
+    campaign.world.change(DEVICES, "edge-3", "status", "workerReport", "journal", "state", to="Ready")
+    await campaign.once()
+    assert campaign.phases()["edge-2"] == "Admitted"
+
+
 async def test_the_recovery_of_a_tombstone_ends_so_that_another_can_follow(campaign: Campaign) -> None:
     campaign.world.change(CONFIG_MAPS, "topology-policy", "metadata", "uid", to="another", namespace=SYSTEM)
     await campaign.once()
