@@ -60,7 +60,13 @@ class Cluster:
     async def mutex(self) -> AsyncIterator[None]:
         """One machine at a time; Talos has a mutex in etcd for that."""
         with self._path.with_suffix(".mutex").open("ab") as lock:
-            await asyncio.to_thread(fcntl.flock, lock, fcntl.LOCK_EX)
+            # A thread that waits in flock cannot be cancelled, and the process would not end before it.
+            while True:
+                try:
+                    fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+                    break
+                except BlockingIOError:
+                    await asyncio.sleep(0.05)
             yield
 
     async def get(self, tree: dict[str, Any]) -> dict[str, Any] | None:

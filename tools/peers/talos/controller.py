@@ -26,6 +26,8 @@ async def control(machine: Machine, kubeconfig: Path) -> None:
             async with Cluster(kubeconfig) as cluster:
                 await apply_manifests(cluster, [item for items in manifests.values() for item in items])
         except (ClusterError, aiohttp.ClientError, OSError, TimeoutError):
+            if (task := asyncio.current_task()) is not None and task.cancelling():
+                raise asyncio.CancelledError from None  # the last write of the inventory failed in its place
             await asyncio.sleep(_RETRY_S)
             continue
         seen = inputs
