@@ -22,7 +22,10 @@ _RACY_NS: Final = 2 * 10**9
 
 _MOST_BYTES: Final = 256 * 2**20
 _PACKAGE: Final = Path(__file__).parent.parent
-_ROOMS: Final = ("core", "api", "documents", "documents/builtin", "trust", "cni", "scheduling")
+_ROOMS: Final = (
+    *("core", "api", "documents", "documents/builtin", "trust", "cni", "scheduling"),
+    *("fleet", "rollout/documents", "rollout/plan"),
+)
 
 
 @dataclass(slots=True)
@@ -93,7 +96,7 @@ class CheckCache:
     def save(self, run: StoredRun) -> None:
         """Replace the store in one step; a full disk or a read-only home only costs speed."""
         tree = {"key": run.key, "crds": sorted(run.crds), "scanned": run.scanned_ns, "files": run.rows}
-        payload = json.dumps(tree, separators=(",", ":")).encode()
+        payload = json.dumps(tree, separators=(",", ":"), check_circular=False).encode()
         digest = hashlib.sha256(payload).hexdigest().encode()
         try:
             self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)

@@ -89,7 +89,8 @@ def check_references(nodes: Iterable[Node], *, declared: frozenset[ObjectId]) ->
 
 
 def _circles(nodes: list[Node]) -> Iterator[tuple[ObjectId, Flaw]]:
-    order = {node.id: [reference for reference in node.references if reference.orders] for node in nodes}
+    # Most objects wait for nothing, and so are on no circle.
+    order = {node.id: waits for node in nodes if (waits := [one for one in node.references if one.orders])}
     for circle in _strongly_connected({name: [one.target for one in found] for name, found in order.items()}):
         names = ", ".join(str(member) for member in circle[:_MOST_NAMES])
         if len(circle) > _MOST_NAMES:
