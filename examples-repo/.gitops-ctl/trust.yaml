@@ -52,7 +52,8 @@ rules:
   # Software rollouts: the network asks and steers, somebody else approves the exact hash; what a device is, is the platform's to say.
   - {paths: ["clusters/campus/rollouts/**"], verbs: [plan, control, edit, delete], roles: [network]}
   - {paths: ["clusters/campus/rollouts/**"], verbs: [approve, activate, control], roles: [approver]}
-  - {paths: ["clusters/campus/rollouts/**"], verbs: [recover], roles: [network, approver], threshold: 2}
+  # A recovery takes two persons besides the author of the plan; the one who agrees first needs the right to a Consent, above.
+  - {paths: ["clusters/campus/rollouts/**"], verbs: [recover], roles: [network, approver, policy-admin], threshold: 2}
   - {paths: ["clusters/campus/inventory/**"], verbs: [topology], roles: [platform]}
   - {paths: ["clusters/campus/policy/**"], verbs: [policy], roles: [platform]}
   - {verbs: [merge], roles: [network, platform, approver]}

@@ -128,6 +128,7 @@ class _Builder:
             at=self._store.commit(origin).committer_time,
             first_seen=self._judge.scope.first_seen(origin),
             judged=self._judge.persons_of(origin, near=line),
+            counted=self._judge.counted_for(origin, line=line, change=change) if verb == "recover" else (),
         )
 
     def _why_void(self, document: Document, pointer: str, *, by: Introduced) -> str:

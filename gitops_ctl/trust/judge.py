@@ -418,6 +418,15 @@ class Judge:
         except CommitRefused:
             return ()
 
+    def counted_for(self, commit: str, *, line: Line, change: Change) -> tuple[str, ...]:
+        """Whom the rule counted for a change of an introducing commit, consenters too; nobody, when it is refused now."""
+        try:
+            decisions = self.judge(commit, line=line).decisions
+        except CommitRefused:
+            return ()
+        same = (one for one in decisions if (one.change.object, one.change.verb) == (change.object, change.verb))
+        return next((one.persons for one in same if one.change.path == change.path), ())
+
     def _introducers(self) -> Introducers:
         return Introducers(self._store, documents=self._documents, lines=self._lines, policies=self.policies)
 

@@ -25,6 +25,7 @@ class Introduced:
         at: committer date of that commit.
         first_seen: when the controller first saw it, by its own clock.
         judged: everybody who was judged for the commit.
+        counted: for the verb `recover`, whom its rule counted: those who agreed in a Consent too.
     """
 
     commit: str
@@ -34,6 +35,7 @@ class Introduced:
     at: datetime
     first_seen: datetime
     judged: tuple[str, ...] = ()
+    counted: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

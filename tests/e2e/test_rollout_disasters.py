@@ -25,7 +25,9 @@ from gitops_ctl.cli.demo.rollout.world import (
     rollout_workers,
 )
 from gitops_ctl.cli.demo.stage import Stage
+from gitops_ctl.cli.preparing import CHANGED
 from gitops_ctl.core.jsonvalue import objects_at, text_at
+from gitops_ctl.fleet.device import device_of
 from gitops_ctl.local.product import LocalManager
 from gitops_ctl.local.supervise import Exit, ProcessSpec
 from gitops_ctl.local.supervisor import stop_supervisor
@@ -47,6 +49,8 @@ RELEASE = replace(
 PURPOSE = f"{APPROVAL}/{NAMESPACE}/{RELEASE.name}"
 WORKER = "worker-network"
 ONCE = ["Install", "Activate", "Commit"]
+ADMIN = "policy-admin-a"
+BY_HAND = "OutcomeVerifiedByHand"
 OUTAGE_S = 120
 BLOCKED_S = 90
 """Longer than a heartbeat of a Node, which is all that a restored campaign waits for before it goes on."""
@@ -71,6 +75,24 @@ class Site:
 
     async def approve(self) -> None:
         await self.world.merge(PURPOSE, author=APPROVER)
+
+    async def sign(self, verb: str, *arguments: str, author: str) -> None:
+        """What `gitops-ctl rollout` prepares, signed and pushed."""
+        self.world.product("rollout", verb, RELEASE.name, *arguments, code=CHANGED)
+        await self.world.commit(f"{verb} {RELEASE.name}", author=author)
+        await self.world.until_applied()
+
+    async def attest(self, name: str) -> None:
+        """The second person agrees first; the author of the plan counts as neither."""
+        said = (name, "--outcome", BY_HAND, "--reason", "runs the new version, committed")
+        await self.sign("recover", *said, "--consent", author=APPROVER)
+        await self.sign("recover", *said, author=ADMIN)
+
+    def explain(self) -> str:
+        cluster = ("--kubeconfig", str(self.world.cluster.kubeconfig))
+        _, text = self.world.workshop.product("explain", "rollout", RELEASE.name, "-n", NAMESPACE, *cluster)
+        self.world.show(text)
+        return text
 
     def delay_reboot(self, name: str) -> None:
         """The switch accepts its activation and shows nothing of it until `reboot`: a second one would look harmless."""
@@ -118,6 +140,20 @@ class Site:
     async def journal_state(self, name: str) -> str:
         device = await self.world.client.get(device_path(NAMESPACE, name))
         return text_at(device, "status", "workerReport", "journal", "state")
+
+    async def until_free(self, name: str) -> None:
+        async def is_free() -> bool:
+            device = device_of(await self.world.client.get(device_path(NAMESPACE, name)))
+            return device.lock is None and await self.journal_state(name) == "Ready"
+
+        await self.world.until(f"{name} has no lock, and a new history", is_free)
+
+    async def until_recovered(self) -> None:
+        async def is_settled() -> bool:
+            recoveries = objects_at(await self.world.rollout_status(RELEASE.name), "recoveries")
+            return [(one["state"], one["persons"]) for one in recoveries] == [("Settled", [APPROVER, ADMIN])]
+
+        await self.world.until("the recovery by both persons is settled", is_settled)
 
     async def until_sent(self, name: str, method: str) -> None:
         await self.until(f"{name} got its {method}", lambda: method in self.sent(name))
@@ -178,6 +214,18 @@ async def outrun_a_backup(site: Site) -> None:
     await site.until_sent(SECOND, "Activate")
 
 
+async def take_the_way_out(site: Site) -> None:
+    """As in docs/howto/device-access.md, "A lost journal"."""
+    await site.attest(CANARY)
+    await site.until_target(CANARY, phase="Failed", reason=BY_HAND)
+    await site.until_recovered()
+    await site.until_free(CANARY)
+    assert "not touched" not in site.explain(), "the second switch was"
+    await site.sign("cancel", "--reason", "the journal is lost", author=NETWORK)
+    await site.until_target(SECOND, phase="Cancelled")
+    await site.until_free(SECOND)
+
+
 async def test_after_a_restore_the_journal_brings_the_claims_back_and_nothing_is_sent_twice(site: Site) -> None:
     await outrun_a_backup(site)
     await site.restore()
@@ -208,6 +256,9 @@ async def test_after_a_restore_without_the_journal_the_switch_is_blocked_and_not
     await site.let_pass(BLOCKED_S)
     await site.until_target(CANARY, phase="Blocked", reason="ClaimHistoryLost")
     assert [await site.journal_state(name) for name in NAMES] == ["HistoryLost", "HistoryLost", "Ready"]
+    assert [site.sent(name) for name in NAMES] == [ONCE, ["Install", "Activate"], []]
+    assert "`gitops-ctl rollout recover`" in site.explain()
+    await take_the_way_out(site)
     assert [site.sent(name) for name in NAMES] == [ONCE, ["Install", "Activate"], []]
 
 

@@ -10,8 +10,9 @@ from typing import Final
 from gitops_ctl.cli.rollout.progress import bytes_text
 from gitops_ctl.cli.rollout.seen import Seen, Unmet, unhindered
 from gitops_ctl.core.conditions import listed
-from gitops_ctl.core.jsonvalue import int_at, object_at, text_at
+from gitops_ctl.core.jsonvalue import int_at, object_at, objects_at, text_at
 from gitops_ctl.core.moment import from_rfc3339, to_rfc3339
+from gitops_ctl.fleet.gate import VERIFIED_BY_HAND
 from gitops_ctl.fleet.leaf import FROM_ACTIVATION_ON, Leaf
 from gitops_ctl.fleet.trees import moment_at
 from gitops_ctl.rollout.campaign.budgets import ledger_refusal
@@ -95,7 +96,7 @@ def _of_leaf(
         case "Granted":
             return _work(seen, campaign, leaf)
         case "Revoked":
-            return _revoked(leaf)
+            return _revoked(seen, leaf)
         case _:
             return _ungranted(seen, campaign, target, leaf)
 
@@ -177,13 +178,20 @@ def _step(leaf: Leaf) -> str:
     return "; ".join(part for part in parts if part)
 
 
-def _revoked(leaf: Leaf) -> Unmet:
+def _revoked(seen: Seen, leaf: Leaf) -> Unmet:
     reason = leaf.admission.revocation_reason if leaf.admission is not None else ""
     if leaf.has_unresolved_claim:
         stages = listed([claim.stage for claim in leaf.claims])
         message = f"revoked ({reason}) after {stages} was claimed: it is looked at until the outcome is proven"
         return Unmet("AcceptedMutationConverging", message, _RECOVER)
+    if is_attested(seen):
+        return Unmet(reason or "Revoked", "revoked, and the cluster knows of no claim")
     return Unmet(reason or "Revoked", "revoked before anything was claimed: the device was not touched")
+
+
+def is_attested(seen: Seen) -> bool:
+    """Whether persons vouched for an outcome of this rollout, as after a lost journal: then no claim does not mean no call."""
+    return any(text_at(one, "outcome") == VERIFIED_BY_HAND for one in objects_at(seen.rollout, "status", "recoveries"))
 
 
 def _remedy(reason: str) -> str:

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.cli.rollout.seen import Seen, Unmet
-from gitops_ctl.cli.rollout.target_why import SOON, target_unmet
+from gitops_ctl.cli.rollout.target_why import SOON, is_attested, target_unmet
 from gitops_ctl.core.conditions import condition_of, listed
 from gitops_ctl.core.jsonvalue import JsonObject, bool_at, int_at, object_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
@@ -26,6 +26,7 @@ from gitops_ctl.rollout.steps.target_steps import REARM_BLOCKED
 
 _STOPS: Final = frozenset({TargetPhase.SOAKING, TargetPhase.BLOCKED})
 _NEW: Final = "make a new rollout with the devices that are left"
+_UNKNOWN: Final = "; if a journal was lost, an activation may be on its way to them: look at them too (GC4111)"
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,7 +108,8 @@ def _failed(seen: Seen, targets: tuple[TargetWhy, ...]) -> Unmet:
         one.device_name for one in seen.leaves if one.binding.campaign_uid == uid and (one.claims or one.is_terminal)
     }
     fenced = sum(one.device not in touched for one in targets)
-    rest = f"; {fenced} others are fenced and were not touched" if fenced else ""
+    known = _UNKNOWN if is_attested(seen) else " and were not touched"
+    rest = f"; {fenced} others are fenced{known}" if fenced else ""
     return Unmet(reason, f"{said or 'the rollout failed'}{detail}{rest}", f"look at the device; then {_NEW}")
 
 

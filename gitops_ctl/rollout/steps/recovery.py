@@ -276,7 +276,7 @@ async def recovered(
     entries = {text_at(one, "leafUID"): one for one in objects_at(campaign.tree, "status", "recoveries")}
     before = entries.get(text_at(live, "leafUID"))
     by = block.proves(live, verb="recover", members=_MEMBERS)
-    persons, commit = ((by.judged or (by.person,)), by.commit) if by is not None else ((), "")
+    persons, commit = ((*(by.judged or (by.person,)), *by.counted), by.commit) if by is not None else ((), "")
     if before is not None and text_at(before, "state") != "Held":
         # What was taken up stands, whatever Git says by now.
         persons, commit = strings_at(before, "persons"), text_at(before, "commit")

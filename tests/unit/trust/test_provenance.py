@@ -13,6 +13,7 @@ from gitops_ctl.trust.introduced import last_change, provenance_of
 from gitops_ctl.trust.provenance import Provenance
 from tests.support.trust import DEFAULT_RULES, NOW, URL, Story, Team, config_map, person
 from tests.support.trust_rollouts import rollout
+from tests.unit.trust.test_consents import FOLDER, consent
 
 ROLLOUT = ObjectId("ops.cisco.vk", "IOSXESoftwareRollout", "demo", "r")
 MAP = ObjectId("", "ConfigMap", "demo", "a")
@@ -22,6 +23,7 @@ RULES = (
     *DEFAULT_RULES,
     {"paths": ["**"], "verbs": ["plan", "edit", "delete"], "roles": ["author"]},
     {"paths": ["**"], "verbs": ["approve", "activate"], "roles": ["approver"]},
+    {"paths": ["**"], "verbs": ["recover"], "roles": ["author", "approver", "admin"], "threshold": 2},
 )
 
 
@@ -171,3 +173,13 @@ def test_the_commit_that_touched_each_object_last_is_known(told: Story, team: Te
     again = told.repo.commit({"clusters/b.yaml": config_map("b", x="1")}, signer=team["ann"])
     assert (touched(told, MAP), touched(told, other)) == (a, again)
     assert touched(told, ObjectId("", "ConfigMap", "demo", "old")) is None
+
+
+def test_behind_a_recovery_stand_its_signer_and_who_agreed(told: Story, team: Team) -> None:
+    told.repo.commit({IN_FILE.file: rollout(plan={"a": 1})}, signer=team["ann"])
+    text = rollout(plan={"a": 1}, recovery={"x": 1})
+    told.repo.commit({f"{FOLDER}/1.yaml": consent(text, verb="recover", path=IN_FILE.file)}, signer=team["bob"])
+    told.repo.commit({IN_FILE.file: text}, signer=team["adm"])
+    found = provenance(told).of(IN_FILE, "/spec/recovery")
+    assert found is not None
+    assert (found.judged, found.counted) == (("adm",), ("adm", "bob"))
