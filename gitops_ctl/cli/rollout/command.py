@@ -84,6 +84,12 @@ class _Moment(click.ParamType[datetime]):
 
 _REASON: Final = click.option("--reason", type=_Text(), default="", help="Why, for those who read it later.")
 _REASON_NEEDED: Final = click.option("--reason", type=_Text(), required=True, help="Why.")
+_CONSENT: Final = click.option(
+    "--consent", "is_consent", is_flag=True, help="You are the second person: agree to it first, in a Consent document."
+)
+_DAYS: Final = click.option(
+    "--days", type=click.IntRange(1, 365), default=14, show_default=True, help="How long the consent counts."
+)
 
 
 @click.group()
@@ -139,17 +145,31 @@ def activate(
     begins, ends = (f"{moment:%Y-%m-%dT%H:%M:%SZ}" for moment in (not_before, not_after))
     block = activation(live, not_before=begins, not_after=ends)
     meaning = f"This activates {len(live.targets)} prepared devices of {live.name} between {begins} and {ends}."
-    return _append(place, live, ACTIVATION, block, meaning)
+    return _write(place, _appended(place, live, ACTIVATION, block), meaning)
 
 
 @rollout.command()
 @rollout_options
 @_REASON_NEEDED
-def invalidate(*, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str) -> int:
-    """Give up what a cancelled rollout has prepared; nothing is deleted on a device."""
+@_CONSENT
+@_DAYS
+def invalidate(  # noqa: PLR0913  each is an option
+    *, name: str, kubeconfig: Path | None, context: str | None, namespace: str, reason: str, is_consent: bool, days: int
+) -> int:
+    """Give up what a cancelled rollout has prepared; nothing is deleted on a device.
+
+    Where the verb recover takes two persons, the second runs the same command with --consent and commits that first.
+    """
     place, live = _both(Asked(name, Target(kubeconfig, context, namespace)))
-    block = invalidation(live, reason=reason)
-    return _append(place, live, INVALIDATION, block, f"This gives up the unused preparations of {live.name}.")
+    changed = _appended(place, live, INVALIDATION, invalidation(live, reason=reason))
+    if is_consent:
+        return _agree(place, changed, days=days)
+    if changed != place.text and not _is_agreed(place, changed):
+        click.echo(
+            "note: no Consent of a second person for exactly this change is in this checkout.  Where the verb recover takes two, "
+            f"it is committed first: `gitops-ctl rollout invalidate {live.name} --reason … --consent`"
+        )
+    return _write(place, changed, f"This gives up the unused preparations of {live.name}.")
 
 
 @rollout.command()
@@ -157,10 +177,8 @@ def invalidate(*, name: str, kubeconfig: Path | None, context: str | None, names
 @click.argument("device")
 @click.option("--outcome", type=_OUTCOMES, required=True, help="What the two of you know.")
 @_REASON_NEEDED
-@click.option(
-    "--consent", "is_consent", is_flag=True, help="You are the second person: agree to it first, in a Consent document."
-)
-@click.option("--days", type=click.IntRange(1, 365), default=14, show_default=True, help="How long the consent counts.")
+@_CONSENT
+@_DAYS
 def recover(  # noqa: PLR0913  each is an option
     *,
     name: str,
@@ -181,11 +199,9 @@ def recover(  # noqa: PLR0913  each is an option
     block = recovery(live, device=device, outcome=outcome, reason=reason)
     changed = _with_block(place, RECOVERY, block)
     _require_accepted(place, live, changed)
-    root = repository_root(place.file)
-    inside = place.file.resolve().relative_to(root.resolve()).as_posix()
     if is_consent:
-        return agree(root, verb="recover", path=inside, blob=blob_id(changed), days=days)
-    if not _is_agreed(root, inside, blob_id(changed)):
+        return _agree(place, changed, days=days)
+    if not _is_agreed(place, changed):
         click.echo(
             "note: no Consent of a second person for exactly this change is in this checkout.  It is committed first: "
             f"`gitops-ctl rollout recover {live.name} {device} --outcome {outcome} --reason … --consent`"
@@ -203,14 +219,14 @@ def _control(asked: Asked, made: Callable[..., JsonObject], reason: str, word: s
     return _write(place, changed, f"This {word} {live.name}, with control revision {int_at(block, 'revision')}.")
 
 
-def _append(place: Place, live: LiveRollout, pointer: str, block: JsonObject, meaning: str) -> int:
-    """A block that is written once."""
+def _appended(place: Place, live: LiveRollout, pointer: str, block: JsonObject) -> bytes:
+    """The text with a block that is written once."""
     present = place.value(pointer)
     if present is not ABSENT and present != block:
         raise live.refused(f"has another {pointer.rpartition('/')[2]} in {place.file} already, and it never changes")
     changed = place.text if present == block else splice(place.text, [Edit(place.index, pointer, "add", after=block)])
     _require_accepted(place, live, changed)
-    return _write(place, changed, meaning)
+    return changed
 
 
 def _with_block(place: Place, pointer: str, block: JsonObject) -> bytes:
@@ -260,7 +276,20 @@ def _require_accepted(place: Place, live: LiveRollout, changed: bytes) -> None:
         raise Refused(flaw.message, code=flaw.code, subject=f"{place.file}{flaw.pointer}", hint=flaw.hint)
 
 
-def _is_agreed(root: Path, path: str, blob: str) -> bool:
+def _in_repository(place: Place) -> tuple[Path, str]:
+    """The root of the checkout, and the path of the file below it."""
+    root = repository_root(place.file)
+    return root, place.file.resolve().relative_to(root.resolve()).as_posix()
+
+
+def _agree(place: Place, changed: bytes, *, days: int) -> int:
+    root, path = _in_repository(place)
+    return agree(root, verb="recover", path=path, blob=blob_id(changed), days=days)
+
+
+def _is_agreed(rollout_place: Place, changed: bytes) -> bool:
+    root, path = _in_repository(rollout_place)
+    blob = blob_id(changed)
     for file in sorted((root / CONSENT_FOLDER).glob("*.yaml")):
         data = file.read_bytes() if file.is_file() and not file.is_symlink() else b""
         for place in places_in(file, data):

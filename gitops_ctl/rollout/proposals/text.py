@@ -72,6 +72,7 @@ def invalidation_text(campaign: CampaignState, devices: Sequence[str]) -> str:
             f"Plan hash: {campaign.plan_hash}",
             f"Devices: {listed(list(devices), limit=100)}",
             f"By hand: `gitops-ctl rollout invalidate {name}` prepares the same block.",
+            "Where the verb recover takes two persons, go by hand: the second one runs it with `--consent` and commits that first.",
         )
     )
 

@@ -165,6 +165,25 @@ def test_an_invalidation_names_what_is_prepared_and_not_what_was_activated(api):
     assert [one["deviceUID"] for one in block["receipts"]] == ["device-3-uid", "device-4-uid", "device-5-uid"]
 
 
+def test_a_second_person_agrees_to_an_invalidation_as_the_first_one_will_write_it(api, capsys):
+    prepared(api, phase="Cancelled")
+    command, before = ["rollout", "invalidate", "to-17-18", "--reason", "x"], Path("rollout.yaml").read_text()
+    assert run([*command, "--consent"]) == 2
+    assert Path("rollout.yaml").read_text() == before
+    assert run(command) == 2
+    assert "note:" not in capsys.readouterr().out
+    (file,) = Path(".gitops-ctl/consents").glob("*.yaml")
+    consent = parse_consent(yaml.safe_load(file.read_text()))
+    blob = subprocess.run(["git", "hash-object", "rollout.yaml"], check=True, capture_output=True, text=True).stdout
+    assert (consent.verb, consent.path, consent.blob) == ("recover", "rollout.yaml", blob.strip())
+
+
+def test_an_invalidation_without_a_consent_says_how_the_second_person_gives_it(api, capsys):
+    prepared(api, phase="Cancelled")
+    assert run(["rollout", "invalidate", "to-17-18", "--reason", "x"]) == 2
+    assert "rollout invalidate team-a/to-17-18 --reason … --consent" in capsys.readouterr().out
+
+
 def test_an_invalidation_before_the_cancellation_is_refused(api, capsys):
     prepared(api, phase="Executing")
     assert run(["rollout", "invalidate", "to-17-18", "--reason", "x"]) == 1
