@@ -12,6 +12,7 @@ from gitops_ctl.cli.rollout.target_why import SOON, is_attested, target_unmet
 from gitops_ctl.core.conditions import condition_of, listed
 from gitops_ctl.core.jsonvalue import JsonObject, bool_at, int_at, object_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
+from gitops_ctl.fleet.leaf import unused
 from gitops_ctl.rollout.campaign.activation import INVALID
 from gitops_ctl.rollout.campaign.approval import REVOKED
 from gitops_ctl.rollout.campaign.authority import NOT_FROM_GIT
@@ -80,6 +81,7 @@ def _conditions(seen: Seen, campaign: CampaignState, targets: tuple[TargetWhy, .
     yield from _held(seen)
     phase = text_at(seen.rollout, "status", "phase")
     if phase in ("Succeeded", "Cancelled"):
+        yield from _still_prepared(seen, campaign, phase=phase)
         return
     if phase == "Failed":
         yield _failed(seen, targets)
@@ -90,6 +92,22 @@ def _conditions(seen: Seen, campaign: CampaignState, targets: tuple[TargetWhy, .
     yield from _approval(seen, campaign)
     yield from _paused(seen, campaign)
     yield from _in_work(targets)
+
+
+def _still_prepared(seen: Seen, campaign: CampaignState, *, phase: str) -> Iterator[Unmet]:
+    own = [leaf for leaf in seen.leaves if leaf.binding.campaign_uid == campaign.uid]
+    kept = sorted(leaf.device_name for leaf in unused(own))
+    if not kept:
+        return
+    message = f"prepared, not activated, and kept from other rollouts: {listed(kept)}"
+    remedy = f"`gitops-ctl rollout invalidate {campaign.name}` gives them up"
+    if phase == "Succeeded":
+        remedy = f"after a cancel, {remedy}"
+        if object_at(seen.rollout, "spec", "activationApproval"):
+            message += f"; {text_at(seen.rollout, 'status', 'message')}"
+        else:
+            remedy = f"`gitops-ctl rollout activate {campaign.name}` asks for a window; {remedy}"
+    yield Unmet("PreparedOwnershipRetained", message, remedy)
 
 
 def _held(seen: Seen) -> Iterator[Unmet]:

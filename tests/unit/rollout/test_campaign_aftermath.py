@@ -134,3 +134,21 @@ async def test_explain_follows_an_activation_from_its_window_to_its_leaf() -> No
             first = why(await RolloutReader(client).read(NAMESPACE, "spring")).first
         assert first is not None
         assert first.reason == reason
+
+
+async def test_explain_says_what_ends_a_preparation_until_it_is_given_up() -> None:
+    world = await prepared()
+    world.persons.decides = False
+
+    async def remedy() -> str:
+        async with world.client() as client:
+            first = why(await RolloutReader(client).read(NAMESPACE, "spring")).first
+        return "" if first is None else first.remedy
+
+    assert (await remedy()).startswith("`gitops-ctl rollout activate spring`")
+    await world.persons.ask(cancel=True)
+    await until(world, lambda: world.status["phase"] == "Cancelled")
+    assert (await remedy()).startswith("`gitops-ctl rollout invalidate spring`")
+    world.persons.decides = True
+    await until(world, lambda: world.leaf()["status"]["phase"] == "PreparedInvalidated")
+    assert await remedy() == ""
