@@ -4,10 +4,13 @@ Out of scope: the story itself (tests/e2e/test_cni_switch.py).
 """
 
 from pathlib import Path
+from unittest.mock import create_autospec
 
 from gitops_ctl.cli.demo.cni.repository import TEAM, VALUES_FILE, example_machines, write_cluster
-from gitops_ctl.cli.demo.cni.story import cilium_values
+from gitops_ctl.cli.demo.cni.story import SwitchStory, cilium_values
+from gitops_ctl.cli.demo.cni.world import CniWorld
 from gitops_ctl.cli.demo.repository import Repository
+from gitops_ctl.cli.demo.world import Claim
 from gitops_ctl.local.gitserver import Login
 from gitops_ctl.local.targetcluster import CiliumValues
 from gitops_ctl.local.workshop import Workshop
@@ -40,3 +43,20 @@ def test_the_repository_holds_this_forges_key_and_the_addresses_of_the_machines(
     assert all(f"address: {address}\n" in machines for address in addresses.values())
     assert "192.0.2." not in machines
     assert key in workshop.git("show", "HEAD:.gitops-ctl/trust.yaml")
+
+
+async def test_each_step_of_a_phase_is_shown_once_whichever_is_seen_first() -> None:
+    seen = [("SwitchingMachines", step) for step in ("4-set-mode", "5-switch-machines", "5-switch-machines")]
+    seen.append(("Succeeded", "7-probe-service"))
+    world = create_autospec(CniWorld, instance=True)
+    world.operation.side_effect = [{"status": {"phase": phase, "step": step}} for phase, step in seen]
+    shown: list[str] = []
+    world.kubectl.side_effect = lambda *_: shown.append(seen[world.operation.await_count - 1][1])
+
+    async def until(_: str, holds: Claim) -> None:
+        while not await holds():
+            pass
+
+    world.until.side_effect = until
+    await SwitchStory(world)._until_phase("Succeeded", "replaced")
+    assert shown == ["4-set-mode", "5-switch-machines", "7-probe-service"]

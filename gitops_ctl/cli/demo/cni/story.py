@@ -185,7 +185,7 @@ class SwitchStory:
     # -- what is looked at -------------------------------------------------------------------------------------------
 
     async def _until_phase(self, wanted: str, target: str) -> None:
-        """Wait for a phase, and show every other one on the way."""
+        """Wait for a phase, and show every step that is seen on the way."""
 
         async def reached() -> bool:
             operation = await self._world.operation(target) or EMPTY
@@ -202,11 +202,12 @@ class SwitchStory:
 
     def _show_progress(self, operation: JsonObject) -> None:
         status = object_at(operation, "status")
-        phase = (text_at(operation, "metadata", "name"), text_at(status, "phase"))
-        if phase != self._shown and phase[1]:
-            if phase[0] not in self._shown:
+        # By the step as well: a phase may have several, and the first to be seen may be one that is over at once.
+        place = (text_at(operation, "metadata", "name"), text_at(status, "phase"), text_at(status, "step"))
+        if place != self._shown and place[1]:
+            if place[0] not in self._shown:
                 self._done.clear()
-            self._shown = phase
+            self._shown = place
             self._world.kubectl("get", "talosoperations,proposals", "-n", NAMESPACE)
         for row in objects_at(status, "machines"):
             name = text_at(row, "name")
