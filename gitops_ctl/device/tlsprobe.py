@@ -9,12 +9,12 @@ import enum
 import os
 import socket
 import ssl
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.core.clock import Clock, to_rfc3339
+from gitops_ctl.core.linux import memory_file
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.device.gnoitarget import GnoiTarget, TlsMaterial
 
@@ -130,15 +130,6 @@ def _context(material: TlsMaterial) -> ssl.SSLContext:
     context.load_verify_locations(cadata=material.ca.decode("ascii", "replace"))
     context.set_alpn_protocols(["h2"])
     if material.certificate:
-        with _file_of(material.certificate + b"\n" + material.key) as path:
+        with memory_file(material.certificate + b"\n" + material.key) as path:
             context.load_cert_chain(path)
     return context
-
-
-@contextmanager
-def _file_of(data: bytes) -> Iterator[str]:
-    """The library reads keys from files only: this one lies in memory and has no name."""
-    with os.fdopen(os.memfd_create("gnoi", os.MFD_CLOEXEC), "wb") as memory:
-        memory.write(data)
-        memory.flush()
-        yield f"/proc/self/fd/{memory.fileno()}"

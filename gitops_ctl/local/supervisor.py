@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TerminalError
+from gitops_ctl.core.linux import pidfd_open
 from gitops_ctl.core.process import asked_to_end
 from gitops_ctl.local.binaries import Binaries
 from gitops_ctl.local.controlplane import ControlPlane, Options
@@ -229,14 +230,14 @@ def _goes_on(pid: int) -> bool:
 
 
 def _spawn_detached(job: Job, log: Path) -> int:
-    """Start the supervisor in a session of its own.  No process object: it outlives whoever would hold that."""
+    """Start the supervisor, which leaves this session.  No process object: it outlives whoever would hold that."""
     argv = (sys.executable, "-m", "gitops_ctl.local.supervisor", job.to_json())
     files = (
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_OPEN, 1, str(log), os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600),
         (os.POSIX_SPAWN_DUP2, 1, 2),
     )
-    return os.posix_spawn(sys.executable, argv, os.environ, file_actions=files, setsid=True)
+    return os.posix_spawn(sys.executable, argv, os.environ, file_actions=files)
 
 
 async def _first(*tasks: "asyncio.Task[Any]") -> None:
@@ -248,7 +249,7 @@ async def _gone(pid: int) -> None:
     if pid == 0:
         await asyncio.Event().wait()
     try:
-        descriptor = os.pidfd_open(pid)
+        descriptor = pidfd_open(pid)
     except ProcessLookupError:
         return
     ended = asyncio.Event()
@@ -290,4 +291,7 @@ def _run(main: Coroutine[Any, Any, str]) -> int:
 
 
 if __name__ == "__main__":
+    # Not by posix_spawn: some builds of Python have no setsid there.  A leader of its group may not, and was started by hand.
+    if os.getpgrp() != os.getpid():
+        os.setsid()
     sys.exit(_run(supervise(Job.from_json(sys.argv[1]), clock=SystemClock())))

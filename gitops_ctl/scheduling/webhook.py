@@ -6,9 +6,7 @@ one deadline.  No text of this module carries a token, a key or a word of the an
 """
 
 import asyncio
-import os
 import ssl
-import tempfile
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -19,6 +17,7 @@ import httpx2
 
 from gitops_ctl import __version__
 from gitops_ctl.core.errors import caused_by
+from gitops_ctl.core.linux import memory_file
 from gitops_ctl.scheduling.snapshot import LARGEST, decode
 from gitops_ctl.scheduling.source_status import Failed
 
@@ -152,28 +151,14 @@ def _context(inquiry: Inquiry) -> ssl.SSLContext:
 
 
 def _show(context: ssl.SSLContext, certificate: ClientCertificate) -> None:
-    """Let the context show a certificate; the library wants a file, so the key gets one that lies on no disk."""
-    with _file_of(b"\n".join(certificate)) as path:
+    """Let the context show a certificate."""
+    with memory_file(b"\n".join(certificate)) as path:
         try:
             # A password: without one an encrypted key would be asked for at the terminal.
             context.load_cert_chain(path, password="")
         except (ssl.SSLError, ValueError):
             message = "the client certificate and its key are no usable pair"
             raise _FailedError(message) from None
-
-
-@contextmanager
-def _file_of(data: bytes) -> Iterator[str]:
-    if hasattr(os, "memfd_create"):
-        with os.fdopen(os.memfd_create("certificate"), "wb") as memory:
-            memory.write(data)
-            memory.flush()
-            yield f"/proc/self/fd/{memory.fileno()}"
-        return
-    with tempfile.NamedTemporaryFile() as file:
-        file.write(data)
-        file.flush()
-        yield file.name
 
 
 @contextmanager

@@ -18,6 +18,7 @@ from typing import Literal
 from gitops_ctl.core.clock import Clock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Unavailable
+from gitops_ctl.core.linux import memory_file
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.talos.talosconfig import TalosConfig
 
@@ -178,13 +179,8 @@ class Tunnel:
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         context.load_verify_locations(cadata=self._talosconfig.ca.decode("ascii", "replace"))
         context.set_alpn_protocols(["h2"])
-        # The library reads keys from files only: this one lies in memory and has no name.
-        descriptor = os.memfd_create("talosconfig", os.MFD_CLOEXEC)
-        try:
-            os.write(descriptor, self._talosconfig.certificate + b"\n" + self._talosconfig.key)
-            context.load_cert_chain(f"/proc/self/fd/{descriptor}")
-        finally:
-            os.close(descriptor)
+        with memory_file(self._talosconfig.certificate + b"\n" + self._talosconfig.key) as path:
+            context.load_cert_chain(path)
         return context
 
 
