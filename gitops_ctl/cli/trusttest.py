@@ -1,5 +1,6 @@
 """`gitops-ctl trust test`: may PERSON do VERB on PATH, and what another policy would have said about a range; offline."""
 
+import stat
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -83,8 +84,10 @@ def test(  # noqa: PLR0913 - one parameter for each option
 
 def _policy_text(source: Path) -> bytes:
     try:
-        if source.is_file():
+        if stat.S_ISREG(source.stat().st_mode):
             return source.read_bytes()
+        what = f"there is no trust policy at {source}"
+    except (FileNotFoundError, NotADirectoryError):
         what = f"there is no trust policy at {source}"
     except OSError as error:
         what = f"the trust policy at {source} cannot be read: {error.strerror}"

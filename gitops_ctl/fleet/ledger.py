@@ -44,7 +44,8 @@ _REMEMBERED: Final = 4 * MAX_RECORDS
 """Records whose judgement and text are kept: those of a few passes."""
 
 _UNPRINTABLE: Final = re.compile(r"[^!-~]")
-_INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{0,8}[1-9])?Z", re.ASCII)
+_INSTANT: Final = re.compile(r"\d{4}-\d\d-\d\dT(?!24)\d\d:\d\d:\d\d(?:\.\d{0,8}[1-9])?Z", re.ASCII)
+"""The hour 24 is none of RFC 3339, though Python reads it since 3.14."""
 
 
 def decode_ledger(text: str, uid: str) -> Ledger:

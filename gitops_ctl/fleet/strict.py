@@ -14,6 +14,8 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 
 _DIGITS: Final = 19
 """Of the largest number of 64 bits; longer ones are not even read."""
+_SHALLOW: Final = 400
+"""Objects and lists that cannot be too deep for a walk.  Since Python 3.12 the parser itself goes deeper than a walk can."""
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")
 
 
@@ -67,7 +69,8 @@ def decode_object(text: str, *, most_bytes: int) -> JsonObject:
             parse_float=decoder.fraction,
             parse_int=decoder.integer,
         )
-        if decoder.is_flawed or "\\u" in text or not text.isascii():
+        may_be_deep = text.count("[") + text.count("{") > _SHALLOW
+        if decoder.is_flawed or may_be_deep or "\\u" in text or not text.isascii():
             _look_through(tree, "")
     except json.JSONDecodeError as error:
         why = "there is something after the object" if error.msg == "Extra data" else f"this is no JSON: {error.msg}"

@@ -82,7 +82,7 @@ def read_marker(body: str) -> Found:
     found = _MARKER.search(text)
     try:
         tree = json.loads(found[1]) if found else None
-    except ValueError:
+    except (ValueError, RecursionError):
         tree = None
     if not isinstance(tree, dict) or tuple(sorted(tree)) != _MEMBERS or tree["v"] != 1:
         return MarkerState.DAMAGED

@@ -184,7 +184,7 @@ class _Answer:
 def _status_of(body: bytes) -> JsonObject:
     try:
         tree = json.loads(body)
-    except ValueError:
+    except (ValueError, RecursionError):
         return EMPTY
     return tree if isinstance(tree, dict) and tree.get("kind") == "Status" else EMPTY
 

@@ -72,7 +72,7 @@ def _environment(spec: JsonObject) -> dict[str, str]:
 def _status_of(out: bytes, *, command: str, api_version: str) -> JsonObject:
     try:
         tree = json.loads(out) if len(out) <= OUTPUT_LIMIT_BYTES else EMPTY
-    except ValueError:
+    except (ValueError, RecursionError):
         tree = EMPTY
     if not isinstance(tree, dict) or tree.get("kind") != "ExecCredential" or tree.get("apiVersion") != api_version:
         raise _failed(f"{command} printed no ExecCredential of {api_version}")

@@ -444,7 +444,7 @@ class KubeClient:
     def _tree(self, data: bytes) -> JsonObject:
         try:
             return _TREE_DECODER.decode(data)
-        except msgspec.MsgspecError as error:
+        except (msgspec.MsgspecError, RecursionError) as error:
             raise ProtocolFailed("the answer is no JSON object") from error
 
 
@@ -482,7 +482,7 @@ def _stamped(tree: JsonObject) -> Sequence[JsonObject]:
 def _event_of(line: bytes, call: Call) -> WatchEvent:
     try:
         event = _LINE_DECODER.decode(line)
-    except msgspec.MsgspecError as error:
+    except (msgspec.MsgspecError, RecursionError) as error:
         raise ProtocolFailed("a watch line is no event", subject=call.subject) from error
     match event.type:
         case "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK" as kind:

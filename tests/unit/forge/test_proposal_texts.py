@@ -93,6 +93,7 @@ def test_a_marker_is_read_back_and_holds_no_two_hyphens():
         lambda line: line + "\n" + line,
         lambda line: line.replace(HEX, "md5:0"),
         lambda line: line[:-4],
+        lambda line: line.replace('"v":1', f'"v":{"[" * 60_000}'),
     ],
 )
 def test_a_marker_that_somebody_edited_is_damaged(change):

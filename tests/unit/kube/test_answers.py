@@ -54,6 +54,7 @@ def cause(field: str, message: str = "", reason: str = "FieldValueInvalid") -> d
         (500, answer(500, "InternalError", "etcdserver: request is too large"), ServerRefused),
         (500, answer(500, "", "failed calling webhook"), Unavailable),
         (502, b"<html>bad gateway</html>", Unavailable),
+        pytest.param(502, b"[" * 200_000, Unavailable, id="endless depth"),
         (503, answer(503), Unavailable),
         (504, answer(504, "Timeout"), Unavailable),
     ],
