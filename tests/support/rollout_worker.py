@@ -2,6 +2,7 @@
 
 import asyncio
 import atexit
+import shutil
 import tempfile
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager
@@ -46,9 +47,10 @@ POLL_S = 15.0
 
 @cache
 def _folder() -> Path:
-    folder = tempfile.TemporaryDirectory()
-    atexit.register(folder.cleanup)
-    return Path(folder.name)
+    # No TemporaryDirectory: a child that multiprocessing forks forgets the exit handlers, and would collect it.
+    folder = tempfile.mkdtemp()
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return Path(folder)
 
 
 @cache

@@ -225,7 +225,8 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     if getattr(session.config, "workerinput", {}).get(_WARM):
         os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
     # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
-    if session.config.getoption("markexpr") == "not soak" and "TMPDIR" not in os.environ and _has_room_in_memory():
+    is_whole = (session.config.option.markexpr, session.config.option.dist) == ("not soak", "loadfile")
+    if is_whole and "TMPDIR" not in os.environ and _has_room_in_memory():
         # What killed processes leave goes with the run; the folders of the tests stay, as pytest keeps them.
         os.environ.setdefault("PYTEST_DEBUG_TEMPROOT", _IN_MEMORY)
         scratch = tempfile.TemporaryDirectory(prefix="tests-", dir=_IN_MEMORY, ignore_cleanup_errors=True)

@@ -46,8 +46,9 @@ async def while_allowed(work: Work, reading: Coroutine[Any, Any, T], *, seconds:
         OutOfTime: it was not there after `seconds`; it is cancelled, as with every error here.
         GateClosed: nothing may be claimed any more.
     """
+    until_s = work.ports.clock.boot_s() + seconds
     task = asyncio.create_task(reading)
-    gate, timer = asyncio.create_task(answering(work, ends=True)), asyncio.create_task(_slept(work, seconds))
+    gate, timer = asyncio.create_task(answering(work, ends=True)), asyncio.create_task(_slept(work, until_s))
     try:
         await asyncio.wait((task, gate, timer), return_when=asyncio.FIRST_COMPLETED)
         if task.done():
@@ -62,8 +63,7 @@ async def while_allowed(work: Work, reading: Coroutine[Any, Any, T], *, seconds:
         await asyncio.gather(task, gate, timer, return_exceptions=True)
 
 
-async def _slept(work: Work, seconds: float) -> None:
+async def _slept(work: Work, until_s: float) -> None:
     clock = work.ports.clock
-    until_s = clock.boot_s() + seconds
     while (left_s := until_s - clock.boot_s()) > 0:
         await clock.sleep(left_s)

@@ -106,7 +106,8 @@ async def follow(server: FakeApiServer, client: KubeClient, script: dict[str, An
         wanted = await stored(client)
         await until(lambda: {key.name: value for key, value in informer.cache.items()} == wanted, deadline_s=30)
         await until(lambda: {name: value for name, value in reconciled.items() if value is not None} == wanted)
-        assert informer.usable
+        # A list may have brought all of it, and the fault may strike once more at the watch after it.
+        await until(lambda: informer.usable)
     finally:
         for task in tasks:
             task.cancel()

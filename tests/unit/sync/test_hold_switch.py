@@ -221,6 +221,7 @@ async def test_a_lock_of_other_work_holds_no_change(switching: Bench):
 async def test_one_consent_for_the_clusters_of_two_syncs_holds_both(site: Bench):
     await site.sync(targetNamespace=site.namespace)
     await site.sync("south", targetNamespace="elsewhere")
+    await until(lambda: site.condition("south"), what="the manager knows both")
     nameless = ObjectId("ichor.maesh.dev", "TalosCluster", "", "north")
     site.consent(nameless, ANNOTATION_CONFIRM_SWITCH)
     text = cluster(site, "replaced", consent="replaced").replace(f"  namespace: {site.namespace}\n", "", 1)
