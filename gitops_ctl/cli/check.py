@@ -31,6 +31,7 @@ _STDIN = "-"
 _REFERENCES: Final = "gitops-ctl-topology-references"
 """The admission policy whose parameter object `--worker-namespace` stands for."""
 _ABOUT: Final = frozenset({GroupKind(WORKER_GROUP, "TopologySource")})
+"""Not CiscoDevice: the warning about two devices with one chassis would read a whole fleet at each run; a pull request gets it."""
 
 
 def in_folder(context: click.Context, _parameter: click.Parameter, folder: Path | None) -> None:

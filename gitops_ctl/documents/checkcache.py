@@ -5,16 +5,16 @@ are the same.  The store is a hint and never the truth: whatever cannot be read 
 """
 
 import hashlib
-import json
 import os
 import tempfile
-from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Final
+from typing import Final
+
+import msgspec
 
 from gitops_ctl import __version__
-from gitops_ctl.documents.filereport import FileReport
+from gitops_ctl.documents.filereport import FileReport, Row, report_from
 from gitops_ctl.documents.worktree import Stamp
 
 _RACY_NS: Final = 2 * 10**9
@@ -40,7 +40,7 @@ class StoredRun:
     """
 
     key: str = ""
-    rows: Mapping[str, tuple[Stamp, list[Any]]] = field(default_factory=dict)
+    rows: dict[str, tuple[Stamp, Row]] = field(default_factory=dict)
     crds: frozenset[str] = frozenset()
     scanned_ns: int = 0
 
@@ -49,16 +49,16 @@ class StoredRun:
         found = self.rows.get(path)
         if found is None or found[0] != stamp or max(stamp[1], stamp[2]) > self.scanned_ns - _RACY_NS:
             return ""
-        return str(found[1][0])
+        return found[1].digest
 
     def report_of(self, path: str, digest: str, *, key: str) -> FileReport | None:
         """The stored report for these bytes and this key."""
         found = self.rows.get(path)
-        if found is None or found[1][0] != digest or key != self.key:
+        if found is None or found[1].digest != digest or key != self.key:
             return None
         try:
-            return FileReport.from_json(path, found[1])
-        except (ValueError, TypeError, KeyError, IndexError):
+            return report_from(path, row=found[1])
+        except KeyError:
             return None
 
 
@@ -87,24 +87,21 @@ class CheckCache:
             digest, _, payload = self._file.read_bytes().partition(b"\n")
             if hashlib.sha256(payload).hexdigest().encode() != digest:
                 return StoredRun()
-            tree = json.loads(payload)
-            rows = {path: (tuple(stamp), row) for path, (stamp, row) in tree["files"].items()}
-            return StoredRun(str(tree["key"]), rows, frozenset(tree["crds"]), int(tree["scanned"]))
-        except (OSError, ValueError, TypeError, KeyError, AttributeError):
+            return msgspec.json.decode(payload, type=StoredRun)
+        except (OSError, ValueError, msgspec.DecodeError):
             return StoredRun()
 
     def save(self, run: StoredRun) -> None:
-        """Replace the store in one step; a full disk or a read-only home only costs speed."""
-        tree = {"key": run.key, "crds": sorted(run.crds), "scanned": run.scanned_ns, "files": run.rows}
-        payload = json.dumps(tree, separators=(",", ":"), check_circular=False).encode()
-        digest = hashlib.sha256(payload).hexdigest().encode()
+        """Replace the store in one step; a full disk, a read-only home or a name that is no Unicode only costs speed."""
         try:
+            payload = msgspec.json.encode(run)
+            digest = hashlib.sha256(payload).hexdigest().encode()
             self._file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             handle, temporary = tempfile.mkstemp(dir=self._file.parent)
             with os.fdopen(handle, "wb") as out:
                 out.write(digest + b"\n" + payload)
             Path(temporary).replace(self._file)
-        except OSError:
+        except (OSError, UnicodeEncodeError):
             return
 
 

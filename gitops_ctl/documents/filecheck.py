@@ -95,7 +95,7 @@ def _check_file(path: str, checker: Checker, inputs: CheckInputs) -> FileReport:
         problems=tuple(found),
         nodes=tuple(Node(document.id, references_of(document.tree)) for document in applied),
         lines=tuple(document.line for document in applied),
-        count=len(loaded.documents),
+        documents=len(loaded.documents),
     )
 
 

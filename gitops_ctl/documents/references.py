@@ -6,8 +6,7 @@ by somebody else.
 """
 
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, GROUP
 from gitops_ctl.core.codes import ErrorCode
@@ -20,8 +19,7 @@ from gitops_ctl.documents.shape import Flaw
 Finder: TypeAlias = Callable[[JsonObject], Iterable["Reference"]]
 
 
-@dataclass(frozen=True, slots=True)
-class Reference:
+class Reference(NamedTuple):
     """One object names another one.
 
     Attributes:
@@ -36,8 +34,7 @@ class Reference:
     strict: bool = False
 
 
-@dataclass(frozen=True, slots=True)
-class Node:
+class Node(NamedTuple):
     """What the check across documents needs to know of one; small enough to be kept for ten thousand."""
 
     id: ObjectId

@@ -106,7 +106,7 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
         fresh = _check(request, missing, crds=sorted(crds))
         reports |= {report.path: report for report in fresh}
     if cache is not None and (missing or {path: row[0] for path, row in stored.rows.items()} != stamps):
-        made = {report.path: report.to_json() for report in fresh}
+        made = {report.path: report.to_row() for report in fresh}
         rows = {path: (stamp, made.get(path) or stored.rows[path][1]) for path, stamp in stamps.items()}
         cache.save(StoredRun(key, rows, frozenset(crds), scanned_ns))
     shown = [reports[file.path] for file in files.shown]
@@ -116,7 +116,7 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
     return CheckReport(
         problems=in_reading_order(in_charts(problems)),
         files=len(shown),
-        documents=sum(report.count for report in shown),
+        documents=sum(report.documents for report in shown),
         checked=len(missing),
         hidden=tuple(file.path for file in files.hidden),
         server_only=_server_only(request),
@@ -195,10 +195,17 @@ def _with_between(
     names = [node.id for report in shown for node in report.nodes]
     broken = {problem.object for report in shown for problem in report.problems if problem.object is not None}
     declared = frozenset(names)
-    units = [shown] if len(declared) == len(names) else _by_unit(request.root, shown)
+    is_unique = len(declared) == len(names)
+    has_subjects = not request.about.isdisjoint({name[:2] for name in names})
+    units = [shown] if is_unique else _by_unit(request.root, shown)
     declared |= broken | {node.id for report in hidden for node in report.nodes}
     for unit in units:
-        found = _with_set(request, unit, [*found, *_between(request.root, unit, declared=declared)])
+        # Most files refer to nothing, and then only an identity that is there twice could be wrong with them.
+        referring = {report.path: report for report in unit for node in report.nodes if node.references}
+        suspects = list(referring.values()) if is_unique else unit
+        found = [*found, *_between(request.root, suspects, declared=declared)]
+        if has_subjects:
+            found = _with_set(request, unit, found)
     return found
 
 

@@ -3,9 +3,8 @@
 import os
 import stat
 from collections.abc import Iterator
-from dataclasses import dataclass
 from pathlib import Path
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 from gitops_ctl.documents.tree import CONTROL_FOLDER, SUBMODULE, Entry, has_ignore_name, is_document_name, is_symlink
 
@@ -15,8 +14,7 @@ Stamp: TypeAlias = tuple[int, int, int, int]
 """Size, times of last change of content and of state in ns, number of the inode: what Git's own index looks at."""
 
 
-@dataclass(frozen=True, slots=True)
-class WorkFile:
+class WorkFile(NamedTuple):
     """One entry; `path` is relative to the root, with `/`."""
 
     path: str

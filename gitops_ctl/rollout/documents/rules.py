@@ -25,9 +25,6 @@ from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.identity import canonical_identity
 from gitops_ctl.fleet.projection import identity_labels, label_conflicts
 from gitops_ctl.fleet.strict import Malformed
-from gitops_ctl.rollout.plan.sources import endpoint_of
-from gitops_ctl.rollout.plan.spec import plan_of
-from gitops_ctl.rollout.plan.warnings import plan_warnings
 
 ROLLOUT: Final = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
 UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
@@ -45,6 +42,10 @@ _RESOURCES: Final = ("cpu", "memory", "ephemeral-storage")
 
 
 def _rollout(document: Document) -> Iterator[Flaw]:
+    # The planner comes in with the first rollout, not with every changed file.
+    from gitops_ctl.rollout.plan.spec import plan_of  # noqa: PLC0415
+    from gitops_ctl.rollout.plan.warnings import plan_warnings  # noqa: PLC0415
+
     plan = object_at(document.tree, "spec", "plan")
     yield from unsupported(plan)
     yield from _canaries(plan)
@@ -85,6 +86,8 @@ def _canaries(plan: JsonObject) -> Iterator[Flaw]:
 
 
 def _endpoints(plan: JsonObject) -> Iterator[Flaw]:
+    from gitops_ctl.rollout.plan.sources import endpoint_of  # noqa: PLC0415
+
     for place, source in enumerate(objects_at(plan, "image", "sources")):
         url = source.get("url")
         if isinstance(url, str) and endpoint_of(url) is None:

@@ -142,7 +142,7 @@ def test_a_store_with_a_valid_sum_and_foreign_rows_is_not_believed(checkout):
     checkout.write("a.yaml", config_map("a", data="{a: 1}"))
     first = checkout.check()
     tree = json.loads(checkout.stored.read_bytes().partition(b"\n")[2])
-    tree["files"]["a.yaml"][1][2] = "nonsense"
+    tree["rows"]["a.yaml"][1][2] = "nonsense"
     payload = json.dumps(tree).encode()
     checkout.stored.write_bytes(hashlib.sha256(payload).hexdigest().encode() + b"\n" + payload)
     assert checkout.check() == first
