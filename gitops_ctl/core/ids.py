@@ -4,7 +4,8 @@ Identity of an object is group + kind + namespace + name; the version is not par
 are the keys of every mapping: a tuple is hashed and compared without a step of Python.
 """
 
-from typing import NamedTuple, Self
+from functools import lru_cache
+from typing import Final, NamedTuple, Self
 
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 
@@ -25,6 +26,10 @@ class GroupKind(NamedTuple):
         return cls(group=group, kind=kind)
 
 
+_group_kind: Final = lru_cache(maxsize=1024)(GroupKind)
+"""A pass asks each of ten thousand objects for its kind several times; to find one takes a third of the time that it takes to make one."""
+
+
 class GroupVersionKind(NamedTuple):
     """A kind at one version."""
 
@@ -38,7 +43,7 @@ class GroupVersionKind(NamedTuple):
 
     @property
     def group_kind(self) -> GroupKind:
-        return GroupKind(self.group, self.kind)
+        return _group_kind(self.group, self.kind)
 
     def __str__(self) -> str:
         return f"{self.api_version}/{self.kind}"
@@ -60,7 +65,7 @@ class ObjectId(NamedTuple):
 
     @property
     def group_kind(self) -> GroupKind:
-        return GroupKind(self.group, self.kind)
+        return _group_kind(self.group, self.kind)
 
     def __str__(self) -> str:
         scope = f"{self.namespace}/" if self.namespace else ""

@@ -164,6 +164,10 @@ class Listing:
             return frozenset()
         return frozenset().union(*[await self._recorded(other) for other in self._beside(sync)])
 
+    def has_neighbours(self, sync: Sync) -> bool:
+        """Whether another Sync goes to the same cluster."""
+        return bool(self._beside(sync))
+
     def _beside(self, sync: Sync) -> list[Sync]:
         others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)
         return [other for other in others if _cluster_of(other) == _cluster_of(sync)]

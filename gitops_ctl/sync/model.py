@@ -56,12 +56,14 @@ class OwnerId:
     sync: str
     label: str = field(init=False, compare=False, repr=False)
     """First 32 hex digits of the SHA-256 over the owner id (gitops.md, section 22.4)."""
+    _text: str = field(init=False, compare=False, repr=False)
 
     def __post_init__(self) -> None:
-        object.__setattr__(self, "label", hashlib.sha256(str(self).encode()).hexdigest()[:32])
+        object.__setattr__(self, "_text", f"{self.cluster}/{self.namespace}/{self.source}/{self.sync}")
+        object.__setattr__(self, "label", hashlib.sha256(self._text.encode()).hexdigest()[:32])
 
     def __str__(self) -> str:
-        return f"{self.cluster}/{self.namespace}/{self.source}/{self.sync}"
+        return self._text
 
     @property
     def key(self) -> NamespacedName:
@@ -69,7 +71,7 @@ class OwnerId:
 
     def mark(self, identity: ObjectId) -> str:
         """Value of the owner annotation of one object."""
-        return f"{self}:{identity.group}/{identity.kind}:{identity.namespace}/{identity.name}"
+        return f"{self._text}:{identity.group}/{identity.kind}:{identity.namespace}/{identity.name}"
 
     @classmethod
     def of_mark(cls, mark: str, *, identity: ObjectId) -> Self | None:

@@ -139,8 +139,10 @@ def authorising_fields(tree: JsonObject, *, kind: GroupKind | None = None) -> tu
 def followed_fields(tree: JsonObject, *, kind: GroupKind | None = None) -> tuple[tuple[str, str], ...]:
     """(verb, pointer) of the authorising fields that the document has, and of what they speak about where the kind says it."""
     kind = kind or GroupVersionKind.of(tree).group_kind
-    own = authorising_fields(tree, kind=kind)
     taught = _REGISTRY.get(kind)
+    if taught is None and CONSENT_ANNOTATIONS.isdisjoint(object_at(tree, "metadata", "annotations")):
+        return ()  # as for almost every document of a revision
+    own = authorising_fields(tree, kind=kind)
     if taught is None or not taught.authorises:
         return own
     known = {pointer for _, pointer in own}
