@@ -66,7 +66,7 @@ class CheckCache:
     """The store of one repository, in the user's cache folder."""
 
     def __init__(self, root: Path, *, folder: Path | None = None, scope: str = "") -> None:
-        name = hashlib.sha256(f"{root}\0{scope}".encode()).hexdigest()[:32]
+        name = hashlib.sha256(os.fsencode(f"{root}\0{scope}")).hexdigest()[:32]
         self._file = (folder or cache_folder()) / "check" / f"{name}.json"
 
     def now_ns(self) -> int:

@@ -228,3 +228,14 @@ def test_folders_of_different_syncs_may_each_declare_an_identity(checkout, paths
     checkout.write("c/south/a.yaml", config_map("a"))
     found = [(problem.code, problem.file) for problem in checkout.check().problems]
     assert found == [(ErrorCode.DUPLICATE_IDENTITY, "c/south/a.yaml")] * twice
+
+
+def test_a_checkout_in_a_folder_whose_name_is_no_unicode_is_known_like_any_other(tmp_path):
+    root = tmp_path / "r\udcff"
+    root.mkdir()
+    (root / "a.yaml").write_text(config_map("a"))
+    (root / "\udcff.yaml").write_text(config_map("b"))
+    cache = CheckCache(root, folder=tmp_path / "store")
+    first, second = (check_repository(CheckRequest(root), cache=cache) for _ in range(2))
+    assert (first.checked, second.checked, len(first.problems)) == (1, 0, 1)
+    assert second.problems == first.problems
