@@ -5,10 +5,11 @@ import shutil
 import signal
 from collections.abc import AsyncIterator, Callable, Collection
 from contextlib import AsyncExitStack, asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 
 from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
-from gitops_ctl.cli.demo.rollout.repository import NAMESPACE, Release, example_switches, rollout_document
+from gitops_ctl.cli.demo.rollout.repository import FIRST, NAMESPACE, Release, example_switches, rollout_document
 from gitops_ctl.cli.demo.rollout.story import RolloutStory
 from gitops_ctl.cli.demo.rollout.world import (
     RolloutWorld,
@@ -31,6 +32,17 @@ from tools.peers.iosxe.state import DeviceFile
 ONCE = ["Install", "Activate", "Commit"]
 ADMIN = "policy-admin-a"
 BY_HAND = "OutcomeVerifiedByHand"
+PAIR = ("access-a1", "access-b1")
+PREPARING = replace(
+    FIRST,
+    plan={
+        "strategy": "PrepareOnly",
+        "canaries": [{"name": "c9300", "devices": [PAIR[0]]}],
+        "pauseAfterCanary": False,
+        "budgets": {"maxConcurrentTransfers": 1, "maxUnavailable": 1},
+    },
+)
+LEAVES = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
 
 
 class Site:
@@ -127,7 +139,7 @@ class Site:
     async def until_free(self, name: str) -> None:
         async def is_free() -> bool:
             device = device_of(await self.world.client.get(device_path(NAMESPACE, name)))
-            return device.lock is None and await self.journal_state(name) == "Ready"
+            return device.lock is None and text_at(device.status, "workerReport", "journal", "state") == "Ready"
 
         await self.world.until(f"{name} has no lock, and a new history", is_free)
 
@@ -150,14 +162,34 @@ class Site:
 
     async def until_claimed(self, name: str, stage: str) -> None:
         async def is_claimed() -> bool:
-            path = f"/apis/ops.cisco.vk/v1alpha1/namespaces/{NAMESPACE}/iosxesoftwareupgrades"
             return any(
                 (text_at(leaf, "spec", "deviceRef", "name"), claim["stage"]) == (name, stage)
-                for leaf in (await self.world.client.list_all(path)).items
+                for leaf in (await self.world.client.list_all(LEAVES)).items
                 for claim in objects_at(leaf, "status", "managedMutationClaims")
             )
 
         await self.world.until(f"the cluster knows of the {stage} of {name}", is_claimed)
+
+    async def until_phases(self, rollout: str, leaves: list[str]) -> None:
+        async def is_so() -> bool:
+            found = sorted(
+                text_at(leaf, "status", "phase") for leaf in (await self.world.client.list_all(LEAVES)).items
+            )
+            return (text_at(await self.world.rollout_status(self.release.name), "phase"), found) == (rollout, leaves)
+
+        try:
+            await self.world.until(f"the rollout is {rollout}, its leaves are {leaves}", is_so)
+        finally:
+            self.explain()
+
+    async def prepare(self) -> None:
+        await self.approve()
+        await self.until_phases("Succeeded", ["Prepared"] * len(self.switches))
+        self.assert_only_installed()
+
+    def assert_only_installed(self) -> None:
+        assert [self.sent(name) for name in self.switches] == [["Install"]] * len(self.switches)
+        assert self.release.image.version not in self.world.switches.versions().values()
 
     async def assert_each_is_upgraded_once(self, *, is_prepared: bool = False) -> None:
         """Of prepared switches every Install comes before the first activation."""
