@@ -225,7 +225,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     if getattr(session.config, "workerinput", {}).get(_WARM):
         os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
     # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
-    is_whole = (session.config.option.markexpr, session.config.option.dist) == ("not soak", "loadfile")
+    is_whole = (session.config.option.markexpr, session.config.getoption("dist", None)) == ("not soak", "loadfile")
     if is_whole and "TMPDIR" not in os.environ and _has_room_in_memory():
         # What killed processes leave goes with the run; the folders of the tests stay, as pytest keeps them.
         os.environ.setdefault("PYTEST_DEBUG_TEMPROOT", _IN_MEMORY)
