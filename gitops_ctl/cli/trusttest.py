@@ -2,6 +2,7 @@
 
 import stat
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import get_args
@@ -84,10 +85,10 @@ def test(  # noqa: PLR0913 - one parameter for each option
 
 def _policy_text(source: Path) -> bytes:
     try:
-        if stat.S_ISREG(source.stat().st_mode):
-            return source.read_bytes()
-        what = f"there is no trust policy at {source}"
-    except (FileNotFoundError, NotADirectoryError):
+        # Not is_file: since Python 3.14 it hides why a path cannot be looked at.
+        with suppress(FileNotFoundError, NotADirectoryError):
+            if stat.S_ISREG(source.stat().st_mode):
+                return source.read_bytes()
         what = f"there is no trust policy at {source}"
     except OSError as error:
         what = f"the trust policy at {source} cannot be read: {error.strerror}"

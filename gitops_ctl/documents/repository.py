@@ -17,7 +17,7 @@ from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.checkcache import CheckCache, StoredRun, digest_of, program_key
 from gitops_ctl.documents.filereport import FileReport
 from gitops_ctl.documents.problem import Problem, in_reading_order
-from gitops_ctl.documents.references import check_references
+from gitops_ctl.documents.references import Node, check_references
 from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.documents.tree import select
 from gitops_ctl.documents.units import SYNC, declared_twice, unit_folders, unit_of
@@ -196,21 +196,22 @@ def _with_between(
     broken = {problem.object for report in shown for problem in report.problems if problem.object is not None}
     declared = frozenset(names)
     is_unique = len(declared) == len(names)
-    has_subjects = not request.about.isdisjoint({name[:2] for name in names})
     units = [shown] if is_unique else _by_unit(request.root, shown)
     declared |= broken | {node.id for report in hidden for node in report.nodes}
     for unit in units:
         # Most files refer to nothing, and then only an identity that is there twice could be wrong with them.
-        referring = {report.path: report for report in unit for node in report.nodes if node.references}
-        suspects = list(referring.values()) if is_unique else unit
-        found = [*found, *_between(request.root, suspects, declared=declared)]
-        if has_subjects:
-            found = _with_set(request, unit, found)
+        suspects = _having(unit, lambda node: bool(node.references)) if is_unique else unit
+        found = _with_set(request, unit, [*found, *_between(request.root, suspects, declared=declared)])
     return found
 
 
+def _having(reports: Iterable[FileReport], fits: Callable[[Node], bool]) -> list[FileReport]:
+    """The files with such a document, in their order; one loop, not one for each of ten thousand files."""
+    return list({report.path: report for report in reports for node in report.nodes if fits(node)}.values())
+
+
 def _by_unit(root: Path, shown: Sequence[FileReport]) -> list[Sequence[FileReport]]:
-    syncs = [report for report in shown if any(node.id.group_kind == SYNC for node in report.nodes)]
+    syncs = _having(shown, lambda node: node.id.group_kind == SYNC)
     folders = unit_folders(_documents(root, syncs))
     units: dict[str, list[FileReport]] = {}
     for report in shown:
@@ -243,7 +244,7 @@ def _between(root: Path, shown: Sequence[FileReport], *, declared: frozenset[Obj
 
 def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Problem]) -> list[Problem]:
     """With what the rules between documents say; the files that they look at are read once more, whatever is known of them."""
-    first = [report for report in shown if any(node.id.group_kind in request.about for node in report.nodes)]
+    first = _having(shown, lambda node: node.id.group_kind in request.about)
     if not first:
         return found
     if request.prepare is not None:
@@ -252,7 +253,7 @@ def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Pr
 
     documents = _documents(request.root, first)
     wanted = frozenset(name for rule in set_rules() for name in rule.others(documents))
-    others = [report for report in shown if report not in first and any(node.id in wanted for node in report.nodes)]
+    others = [report for report in _having(shown, lambda node: node.id in wanted) if report not in first]
     said = judge_set([*documents, *_documents(request.root, others)])
     return [*without_echoes(found, said), *said]
 

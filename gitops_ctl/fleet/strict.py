@@ -15,7 +15,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 _DIGITS: Final = 19
 """Of the largest number of 64 bits; longer ones are not even read."""
 _SHALLOW: Final = 400
-"""Objects and lists that cannot be too deep for a walk.  Since Python 3.12 the parser itself goes deeper than a walk can."""
+"""Objects and lists that cannot be too deep for a walk.  The parser of Python 3.14 goes deeper than a walk can."""
 _SURROGATE: Final = re.compile("[\ud800-\udfff]")
 
 
