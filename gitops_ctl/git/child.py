@@ -1,6 +1,6 @@
 """The processes that talk to Git servers: how one is started, asked once and ended (engineering.md, section 4.5).
 
-A child serves one call, in a session of its own with an empty environment, and is killed with its whole group afterwards.  A third of
+A child serves one call, in a session of its own with nothing of our environment, and is killed with its whole group afterwards.  A third of
 the time of a small fetch is the start of the interpreter, so a child may be started before it is asked: it waits for its request, knows
 nothing yet, and ends when the pipe to its parent does.
 """
@@ -61,6 +61,15 @@ class Child:
             shutil.rmtree(self.home, ignore_errors=True)
 
 
+def environment(home: Path) -> dict[str, str]:
+    """All that a child is told, with an empty folder as its home.
+
+    pygit2 loads the system's authorities when it is imported, and libgit2 can add authorities but never forget one.  So they are hidden
+    from it, and `fetch_child.set_library` loads those that the source is to believe.
+    """
+    return {"HOME": str(home), "LC_ALL": "C.UTF-8", "SSL_CERT_FILE": os.devnull, "SSL_CERT_DIR": str(home)}
+
+
 async def start(module: str, *, scratch: Path | None) -> Child:
     """Start `module` with a new home below `scratch`, the system's place for temporary files when None.
 
@@ -77,7 +86,7 @@ async def start(module: str, *, scratch: Path | None) -> Child:
             stdin=asyncio.subprocess.PIPE,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.PIPE,
-            env={"HOME": str(home), "LC_ALL": "C.UTF-8"},
+            env=environment(home),
             cwd=home,
             start_new_session=True,
             close_fds=True,

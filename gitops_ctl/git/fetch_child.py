@@ -12,6 +12,7 @@ import json
 import os
 import resource
 import signal
+import ssl
 import sys
 from pathlib import Path
 from typing import Final, NoReturn
@@ -221,12 +222,23 @@ def set_library(request: FetchRequest, scratch: Path) -> None:
             settings.set_ssl_cert_locations(str(authority), None)
         except pygit2.GitError as error:
             raise host_refused(request.url.display, secure_shell=False, why="ca.crt holds no certificate") from error
+    elif request.url.scheme == "https":
+        _believe_the_system()
     settings.user_agent = USER_AGENT
     settings.user_agent_product = USER_AGENT
     settings.server_timeout = int(request.limits.timeout_s * MILLISECONDS)
     settings.server_connect_timeout = int(request.limits.timeout_s * MILLISECONDS)
     settings.mwindow_size = WINDOW_BYTES
     settings.mwindow_mapped_limit = MAPPED_BYTES
+
+
+def _believe_the_system() -> None:
+    """Undo what `child.environment` hid, for libgit2 and for our own request."""
+    for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
+        os.environ.pop(name, None)
+    system = ssl.get_default_verify_paths()
+    if system.cafile or system.capath:
+        pygit2.settings.set_ssl_cert_locations(system.cafile, system.capath)
 
 
 def _require_host_proof(request: FetchRequest) -> None:

@@ -1,7 +1,7 @@
 """Talks to Git servers, each time in a short-lived child process.
 
 Rules (gitops.md, sections 2.1 and 2.4; engineering.md, sections 4.5 and 29):
-  * One child per call, in a session of its own, with an empty environment (`child`); it is killed with its whole group at the deadline.
+  * One child per call, in a session of its own, with nothing of our environment (`child`); it is killed with its whole group at the deadline.
   * One fetch at a time per repository; others wait, and their deadline starts when it is their turn.
   * What comes back is one JSON document of bounded size, or an error with a code of 30xx.
 """

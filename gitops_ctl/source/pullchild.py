@@ -1,7 +1,7 @@
 """A check of a stranger's head in a process of its own, so that nothing in it can hurt the manager (forges.md, section 11.3).
 
 Rules:
-  * The child has an empty environment, a session of its own, and bounds of memory, processor time and files; it dies with its parent.
+  * The child has nothing of our environment, a session of its own, and bounds of memory, processor time and files; it dies with its parent.
   * It is given no secret and speaks to nobody: order on standard input, report on standard output, both JSON and bounded.
   * A child that reaches a bound has given an answer: the head cannot be checked, which is a finding about the head.
 """
@@ -23,7 +23,7 @@ import pygit2
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import InternalError, Refused
 from gitops_ctl.documents.batch import without_cycle_search
-from gitops_ctl.git.child import end_session, read_up_to, tell
+from gitops_ctl.git.child import end_session, environment, read_up_to, tell
 from gitops_ctl.git.failures import own_machine
 from gitops_ctl.git.fetch_child import die_with_parent
 from gitops_ctl.source.judging import holds
@@ -87,7 +87,7 @@ class PullChild:
                 stdin=asyncio.subprocess.PIPE,
                 stdout=asyncio.subprocess.PIPE,
                 stderr=asyncio.subprocess.DEVNULL,
-                env={"HOME": home, "LC_ALL": "C.UTF-8"},
+                env=environment(Path(home)),
                 cwd=home,
                 start_new_session=True,
                 close_fds=True,
