@@ -13,9 +13,15 @@ def from_rfc3339(text: str) -> datetime:
     """An aware UTC moment.
 
     Raises:
-        ValueError: not RFC 3339, or without an offset.
+        ValueError: not RFC 3339, without an offset, or in UTC outside of the years 1 to 9999.
     """
+    # Python 3.14 reads it as the next midnight; RFC 3339 and the API server have no such hour.
+    if text[11:13] == "24":
+        raise ValueError(f"the hour 24 in {text!r}")
     moment = datetime.fromisoformat(text)
     if moment.tzinfo is None:
         raise ValueError(f"no offset in {text!r}")
-    return moment.astimezone(UTC)
+    try:
+        return moment if moment.tzinfo is UTC else moment.astimezone(UTC)
+    except OverflowError:
+        raise ValueError(f"the year of {text!r} is out of range in UTC") from None

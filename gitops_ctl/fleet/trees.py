@@ -1,9 +1,10 @@
 """Readers that the three kinds share: labels as texts, times that may be missing or no times at all."""
 
 from collections.abc import Mapping
-from datetime import UTC, datetime
+from datetime import datetime
 
 from gitops_ctl.core.jsonvalue import JsonObject, object_at
+from gitops_ctl.core.moment import from_rfc3339
 
 
 def texts_at(tree: JsonObject, *path: str) -> Mapping[str, str]:
@@ -29,12 +30,9 @@ def moment_at(tree: JsonObject, name: str) -> datetime | None:
     if not isinstance(text, str):
         return None
     try:
-        moment = datetime.fromisoformat(text)
+        return from_rfc3339(text)
     except ValueError:
         return None
-    if moment.tzinfo is None:
-        return None
-    return moment if moment.tzinfo is UTC else moment.astimezone(UTC)
 
 
 def strings_at(tree: JsonObject, name: str) -> tuple[str, ...]:

@@ -70,9 +70,15 @@ def test_a_moment_has_whole_seconds_and_a_z():
     assert to_rfc3339(datetime(1, 1, 1, tzinfo=UTC)) == "0001-01-01T00:00:00Z"
 
 
-@pytest.mark.parametrize("text", ["", "yesterday", "2026-11-01T08:00:00", "2026-13-01T08:00:00Z"])
+@pytest.mark.parametrize(
+    "text",
+    [
+        *("", "yesterday", "2026-11-01T08:00:00", "2026-13-01T08:00:00Z", "2026-11-01T24:00:00Z"),
+        *("0001-01-01T00:00:00+01:00", "9999-12-31T23:59:59-01:00"),
+    ],
+)
 def test_this_is_no_moment(text):
-    with pytest.raises(ValueError, match=r"offset|format|month"):
+    with pytest.raises(ValueError, match=r"offset|format|month|hour 24|year"):
         from_rfc3339(text)
 
 

@@ -223,6 +223,8 @@ def test_a_zero_time_of_the_server_is_no_time():
         ("2026-10-02T12:00:00.000000Z", NOW),
         ("2026-10-02T12:00:00", None),
         ("yesterday", None),
+        ("2026-10-01T24:00:00Z", None),
+        ("9999-12-31T23:59:59-01:00", None),
         (7, None),
         (None, None),
     ],
