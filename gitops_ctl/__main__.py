@@ -1,6 +1,22 @@
-"""`python -m gitops_ctl` is `gitops-ctl`."""
+"""The program: `gitops-ctl`, and `python -m gitops_ctl`.  It imports nothing before Ctrl-C has an answer."""
 
-from gitops_ctl.cli.main import main
+import gc
+import sys
+
+_INTERRUPTED = 130
+
+
+def main() -> None:
+    """Run the command line of this process, and end with its exit code."""
+    try:
+        from gitops_ctl.cli.main import run  # noqa: PLC0415 - a tenth of a second, in which somebody may give up
+
+        code = run()
+    except KeyboardInterrupt:
+        code = _INTERRUPTED
+    gc.freeze()  # the interpreter would search everything for garbage, several times, on its way out
+    sys.exit(code)
+
 
 if __name__ == "__main__":
     main()

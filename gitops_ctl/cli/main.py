@@ -125,13 +125,6 @@ def run(arguments: Sequence[str] | None = None) -> int:
     return EXIT_ERROR
 
 
-def main() -> None:
-    """The program."""
-    code = run()
-    gc.freeze()  # the interpreter would search everything for garbage, several times, on its way out
-    sys.exit(code)
-
-
 def _imported(module: str) -> ModuleType:
     """A module of a command.  What an import makes stays; to look for garbage in it takes a third of the manager's start."""
     if module in sys.modules:

@@ -54,7 +54,7 @@ def allow_core_dumps() -> None:
 @contextmanager
 def running(*arguments: str) -> Iterator[subprocess.Popen[str]]:
     """The command as a process of its own, until the end of the test."""
-    command = [sys.executable, "-c", "from gitops_ctl.cli.main import main; main()", *arguments]
+    command = [sys.executable, "-m", "gitops_ctl", *arguments]
     process = subprocess.Popen(command, stderr=subprocess.PIPE, text=True, preexec_fn=allow_core_dumps)  # noqa: PLW1509
     try:
         yield process

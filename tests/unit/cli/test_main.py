@@ -192,3 +192,14 @@ def test_kubectl_gets_candidates_and_the_directive_that_forbids_file_names() -> 
     lines = done.stdout.splitlines()
     assert lines[0].startswith("version\t")
     assert lines[-1] == ":4"
+
+
+def test_ctrl_c_while_the_program_is_still_loaded_ends_it_without_a_traceback() -> None:
+    script = """
+import runpy, signal, sys
+signal.signal(signal.SIGINT, signal.default_int_handler)
+sys.addaudithook(lambda event, what: event == "import" and what[0] == "click" and signal.raise_signal(signal.SIGINT))
+runpy.run_module("gitops_ctl", run_name="__main__")
+"""
+    done = subprocess.run([sys.executable, "-c", script, "version"], capture_output=True, text=True, check=False)
+    assert (done.returncode, done.stdout, done.stderr) == (main.EXIT_INTERRUPTED, "", "")
