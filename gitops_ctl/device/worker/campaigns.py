@@ -85,7 +85,8 @@ def _policy_s(rollout: JsonObject) -> int:
 
 def orders_for(device_uid: str, rollouts: Iterable[JsonObject], leaves: Iterable[JsonObject]) -> tuple[Order, ...]:
     """The preflights that are wanted now, by the UID of their campaign."""
-    begun = {_begun(leaf) for leaf in leaves if not leaf_of(leaf).awaits_rearm}
+    own = (leaf for leaf in leaves if text_at(leaf, "metadata", "annotations", names.DEVICE_UID) == device_uid)
+    begun = {_begun(leaf) for leaf in own if not leaf_of(leaf).awaits_rearm}
     found = (_order(device_uid, rollout, begun) for rollout in rollouts)
     return tuple(sorted((order for order in found if order is not None), key=lambda order: order.rollout_uid))
 
