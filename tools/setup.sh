@@ -3,6 +3,7 @@
 set -eu
 cd "$(dirname "$0")/.."
 UV_VERSION=0.13.9
+PYTHON_IS_NAMED=${PYTHON:+yes}
 PYTHON=${PYTHON:-python3}
 
 # The package manager of this machine, and the number of its names in the lists below.
@@ -63,7 +64,16 @@ if [ "$("$uv" --version 2>/dev/null | cut -d' ' -f2)" != "$UV_VERSION" ]; then
     echo '*' >.uv/.gitignore
     .uv/bin/python -m pip install --quiet --disable-pip-version-check "uv==$UV_VERSION"
 fi
-[ -x .venv/bin/python ] || "$PYTHON" -m venv --without-pip .venv
+# pyenv builds without optimisation unless it is told to; the distribution's build of the same version needs a quarter less CPU.
+runner=$PYTHON
+version=$("$PYTHON" -c 'import sys; print("%d.%d" % sys.version_info[:2])')
+if [ -z "$PYTHON_IS_NAMED" ] && "/usr/bin/python$version" -c 'import ctypes, sqlite3, ssl, venv' 2>/dev/null; then
+    runner=/usr/bin/python$version
+fi
+if [ ! -x .venv/bin/python ]; then
+    echo "making .venv with $(command -v "$runner")"
+    "$runner" -m venv --without-pip .venv
+fi
 echo "installing the packages of uv.lock"
 UV_PYTHON_DOWNLOADS=never "$uv" sync --frozen --quiet --python .venv/bin/python
 touch .venv/.synced

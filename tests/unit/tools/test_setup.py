@@ -1,7 +1,10 @@
 """`make` on a machine where something is missing says what, and the command that installs it."""
 
 import os
+import re
+import shutil
 import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -57,3 +60,23 @@ def test_a_python_that_is_too_old_is_named_with_its_version(programs: Path) -> N
     done = setup(programs)
     assert done.returncode == 1
     assert "python3 is Python 3.10.4; 3.11 or newer is needed" in done.stderr
+
+
+@pytest.mark.parametrize("is_named", [True, False])
+def test_the_distributions_build_of_the_same_python_is_taken_unless_one_is_named(
+    tmp_path: Path, is_named: bool
+) -> None:
+    script, uv, first = tmp_path / "tools" / "setup.sh", tmp_path / ".uv" / "bin" / "uv", tmp_path / "bin" / "python3"
+    for path in (script, uv, first):
+        path.parent.mkdir(parents=True)
+    shutil.copy(SETUP, script)
+    uv.write_text(f"#!/bin/sh\necho uv {re.findall('UV_VERSION=(.*)', SETUP.read_text())[0]}\n")
+    # A distribution may keep ensurepip in a package of its own.
+    first.write_text(f'#!/bin/sh\ncase "$2" in *ensurepip*) exit 0 ;; esac\nexec {sys.executable} "$@"\n')
+    for path in (uv, first):
+        path.chmod(0o755)
+    environment = {"PATH": f"{first.parent}:{os.environ['PATH']}", **({"PYTHON": "python3"} if is_named else {})}
+    said = subprocess.run([script], env=environment, capture_output=True, text=True, check=True).stdout
+    system = Path(f"/usr/bin/python{sys.version_info.major}.{sys.version_info.minor}")
+    assert f"making .venv with {system if system.exists() and not is_named else first}\n" in said
+    assert (tmp_path / ".venv" / "bin" / "python").exists()
