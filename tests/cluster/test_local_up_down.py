@@ -1,7 +1,7 @@
 """`gitops-ctl up` and `down` as a person runs them: it comes up, keeps its data, and leaves nothing behind.
 
 In scope: the command line, the supervisor, what happens when any process is killed.  Out of scope: the server itself
-(test_local_control_plane.py), the build (tests/unit/local).
+(test_local_control_plane.py), the product on it (test_cli_up.py), the build (tests/unit/local).
 """
 
 import asyncio
@@ -35,7 +35,8 @@ class LocalSystem:
         self._environment = {**os.environ, "KUBEBUILDER_ASSETS": str(assets)}
 
     def command(self, name: str, *arguments: str) -> list[str]:
-        return [sys.executable, "-m", "gitops_ctl", name, "--directory", str(self.directory), *arguments]
+        alone = ("--no-manager",) if name == "up" else ()
+        return [sys.executable, "-m", "gitops_ctl", name, "--directory", str(self.directory), *alone, *arguments]
 
     def run(self, name: str, *arguments: str) -> subprocess.CompletedProcess[str]:
         command = self.command(name, *arguments)
@@ -172,16 +173,16 @@ def test_an_up_beside_another_up_waits_and_gets_the_same_system_which_ctrl_c_sto
     assert system.nothing_runs()
 
 
-def test_two_systems_at_once_find_their_own_ports_and_the_one_without_a_manager_leaves_the_product_out(
+def test_two_systems_at_once_find_their_own_ports_and_one_without_a_manager_leaves_the_product_out(
     kept: LocalSystem, system: LocalSystem, control_plane: ControlPlaneHandle
 ) -> None:
     first = kept.up()
     # The ports of the first, as if this folder had used them before.
     system.directory.mkdir()
     (system.directory / "ports.json").write_text((kept.directory / "ports.json").read_text())
-    second = system.up("--no-manager")
+    second = system.up()
     assert second["server"] not in (first["server"], control_plane.url)
-    assert (bool(first["manager"]), second["manager"]) == (True, 0)
+    assert second["manager"] == 0
     done = subprocess.run(
         [sys.executable, "-m", "gitops_ctl", "status", "--kubeconfig", second["kubeconfig"]],
         capture_output=True,

@@ -77,7 +77,9 @@ class OnForge:
         return commit
 
     def push(self, branch: str = "main") -> None:
-        self._git("push", "--quiet", "--force", self.repo.clone_url, f"{branch}:refs/heads/{branch}")
+        self._git(
+            "push", "--quiet", "--force", *self.repo.push_options, self.repo.clone_url, f"{branch}:refs/heads/{branch}"
+        )
 
     def pull(self) -> None:
         """Take over main as the forge has it."""

@@ -34,6 +34,15 @@ from tests.support.processes import until
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
 Result = TypeVar("Result")
+_ARRANGED = "arranged"
+"""Push option of what a test lays out in a repository without rules; the product sends none, so its pushes are always judged."""
+# Each hook starts the whole program.
+_SHORTCUTS = {
+    # It looks at nothing but refs/pull/ (Gitea's cmd/hook.go).
+    "update": 'case "$1" in refs/heads/*) exit 0 ;; esac',
+    # It can only refuse.
+    "pre-receive": f'if [ "$GIT_PUSH_OPTION_0" = {_ARRANGED} ]; then cat >/dev/null; exit 0; fi',
+}
 
 
 @dataclass(frozen=True)
@@ -115,10 +124,10 @@ class GiteaHandle:
         made = self.call("POST", "/user/repos", {"name": name, "default_branch": "main"}, user=owner)
         assert made.status == 201, made
         repo = GiteaRepo(self, owner, name)
-        # This hook starts the whole program at each push, and looks at nothing but refs/pull/ (Gitea's cmd/hook.go).
-        hook = self.folder / "data" / "gitea-repositories" / f"{repo.project}.git" / "hooks" / "update"
-        first, rest = hook.read_text().split("\n", 1)
-        hook.write_text(f'{first}\ncase "$1" in refs/heads/*) exit 0 ;; esac\n{rest}')
+        for name, shortcut in _SHORTCUTS.items():
+            hook = self.folder / "data" / "gitea-repositories" / f"{repo.project}.git" / "hooks" / name
+            first, rest = hook.read_text().split("\n", 1)
+            hook.write_text(f"{first}\n{shortcut}\n{rest}")
         for user in (BOT, *REVIEWERS[:3]):
             self.token_of(user)
             repo.api("PUT", f"/collaborators/{user}", {"permission": "write"})
@@ -136,6 +145,7 @@ class GiteaRepo:
     owner: str
     name: str
     _folder: Path | None = field(default=None, repr=False)
+    _has_rules: bool = False
 
     @property
     def project(self) -> str:
@@ -151,7 +161,13 @@ class GiteaRepo:
 
     def api(self, method: str, path: str, tree: object = None, *, user: str = "") -> Said:
         """A call below this repository."""
+        self._has_rules |= path.startswith("/branch_protections")
         return self.server.call(method, f"/repos/{self.project}{path}", tree, user=user or self.owner)
+
+    @property
+    def push_options(self) -> tuple[str, ...]:
+        """For `git push` by a person of a test."""
+        return () if self._has_rules else (f"--push-option={_ARRANGED}",)
 
     @property
     def checkout(self) -> Path:
@@ -209,7 +225,7 @@ class GiteaRepo:
             path.write_text(text)
         self.git("add", "--all")
         self.git("commit", "--quiet", "--allow-empty", *(["-S"] if sign else []), "-m", message, user=user)
-        self.git("push", "--quiet", "--force", "origin", f"HEAD:refs/heads/{branch}", user=user)
+        self.git("push", "--quiet", "--force", *self.push_options, "origin", f"HEAD:refs/heads/{branch}", user=user)
         commit = self.git("rev-parse", "HEAD").strip()
         until(lambda: self._heads_of(branch) <= {commit}, what="the open pull requests of the branch show the push")
         return commit

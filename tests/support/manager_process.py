@@ -8,8 +8,6 @@ import asyncio
 import fcntl
 import os
 import signal
-import subprocess
-import sys
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
@@ -20,13 +18,14 @@ import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.installing import Tenant, tenant_objects
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.local.supervise import tied_argv
 from tests.support.cluster import AuditLog, ControlPlaneHandle, _shared_control_plane
+from tests.support.forks import Forked
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import Authority, HttpsGitServer
 from tests.support.product import SOURCE, Product, product
@@ -45,7 +44,7 @@ PASSWORD = "planted-git-password"
 class ManagerProcess:
     """One running `gitops-ctl manager`; `mark` is a group in its certificate, so the audit log tells replicas apart."""
 
-    process: subprocess.Popen[bytes]
+    process: Forked
     log: Path
     mark: str
 
@@ -59,7 +58,7 @@ class ManagerProcess:
             return self.process.poll() is not None
 
         await until(over, what=f"the manager ends; {self.log.read_text()[-2000:]}", timeout_s=timeout_s)
-        return int(self.process.returncode)
+        return self.process.poll() or 0
 
     async def terminate(self) -> int:
         self.signal(signal.SIGTERM)
@@ -67,9 +66,7 @@ class ManagerProcess:
 
     def end(self) -> None:
         """At once, whatever state it is in."""
-        if self.process.poll() is None:
-            os.killpg(self.process.pid, signal.SIGKILL)
-            self.process.wait()
+        self.process.kill()
 
 
 @dataclass
@@ -90,15 +87,11 @@ class Managed:
         kubeconfig = self.plane.kubeconfig_for(USER, (*GROUPS, f"tests:{mark}"))
         log = self.folder / f"manager-{mark}-{len(self.processes)}.log"
         argv = (
-            *(sys.executable, "-m", "gitops_ctl", "manager", f"--kubeconfig={kubeconfig}"),
+            *("manager", f"--kubeconfig={kubeconfig}"),
             *(f"--cache-dir={self.folder / f'cache-{mark}'}", f"--lease-duration={lease_s:g}", f"--identity={mark}"),
             *options,
         )
-        with log.open("ab") as stream:
-            process = subprocess.Popen(
-                tied_argv(argv), stdin=subprocess.DEVNULL, stdout=stream, stderr=stream, start_new_session=True
-            )
-        made = ManagerProcess(process, log, mark)
+        made = ManagerProcess(Forked(run, argv, log=log), log, mark)
         self.processes.append(made)
         return made
 

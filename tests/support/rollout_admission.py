@@ -357,5 +357,7 @@ def _remove_the_rest(admin: PlainApi, namespace: str) -> None:
     for group, plural in (("ops.cisco.vk", "iosxesoftwarerollouts"), ("ops.cisco.vk", "iosxesoftwareupgrades")):
         folder = f"/apis/{group}/v1alpha1/namespaces/{namespace}/{plural}"
         for tree in admin.get(folder).body["items"]:
-            admin.merge(f"{folder}/{tree['metadata']['name']}", {"metadata": {"finalizers": []}})
+            # The server follows the removal of a policy a moment later, and a namespace that cannot end is asked to for the rest of the run.
+            path = f"{folder}/{tree['metadata']['name']}"
+            eventually(lambda path=path: admin.merge(path, {"metadata": {"finalizers": []}}).status in (200, 404))
     admin.delete(f"/api/v1/namespaces/{namespace}")

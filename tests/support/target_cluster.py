@@ -10,8 +10,6 @@ import fcntl
 import os
 import re
 import signal
-import subprocess
-import sys
 from collections.abc import AsyncIterator, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
@@ -21,6 +19,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -31,7 +30,6 @@ from gitops_ctl.local.binaries import find_binaries
 from gitops_ctl.local.kwok import Kwok, find_kwok
 from gitops_ctl.local.progress import stderr_progress
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.supervise import tied_argv
 from gitops_ctl.local.supervisor import Job, start_supervisor
 from gitops_ctl.local.targetcluster import (
     CONTROL_PLANES,
@@ -44,6 +42,7 @@ from gitops_ctl.local.targetcluster import (
 )
 from gitops_ctl.talos.machineconfig import config_hash, edited
 from tests.support.cluster import _RUNNER, AuditLog, ControlPlaneHandle
+from tests.support.forks import Forked
 from tests.support.sync_cluster import install_crds, until
 from tests.support.talos_configs import machine_config
 from tests.support.talos_peer import TalosPeer, start_machine
@@ -65,20 +64,18 @@ SPEED = 1.0
 class WorkerProcess:
     """One running `gitops-ctl worker cluster`."""
 
-    process: subprocess.Popen[bytes]
+    process: Forked
     log: Path
 
     def kill(self) -> None:
         """At once."""
-        if self.process.poll() is None:
-            os.killpg(self.process.pid, signal.SIGKILL)
-            self.process.wait()
+        self.process.kill()
 
     async def terminate(self) -> int:
         """In order; its exit code."""
         os.kill(self.process.pid, signal.SIGTERM)
         await until(lambda: self.process.poll() is not None, what="the worker ends")
-        return int(self.process.returncode)
+        return self.process.poll() or 0
 
 
 @dataclass
@@ -122,15 +119,11 @@ class TargetWorld:
         kubeconfig = self.own_plane.kubeconfig_for(self.user, groups)
         log = self.folder / f"worker-{len(self.workers)}.log"
         argv = (
-            *(sys.executable, "-m", "gitops_ctl", "worker", "cluster", f"--kubeconfig={kubeconfig}"),
+            *("worker", "cluster", f"--kubeconfig={kubeconfig}"),
             *(f"--namespace={self.namespace}", f"--credentials-dir={self.mounts}", f"--observation-interval={SPEED}"),
             *(f"--service-probe={probe}", f"--service-probe-port={self.forwarder.port}", *options),
         )
-        with log.open("ab") as stream:
-            process = subprocess.Popen(
-                tied_argv(argv), stdin=subprocess.DEVNULL, stdout=stream, stderr=stream, start_new_session=True
-            )
-        made = WorkerProcess(process, log)
+        made = WorkerProcess(Forked(run, argv, log=log), log)
         self.workers.append(made)
         return made
 

@@ -84,7 +84,7 @@ class Lab:
         repo.git("add", "--all")
         sign = ["-c", f"user.signingKey={key.path}"] if key else []
         repo.git(*sign, "commit", "--quiet", "--allow-empty", *(["-S"] if key else []), "-m", "change")
-        repo.git("push", "--quiet", "--force", remote, f"HEAD:refs/heads/{branch}", user=user)
+        repo.git("push", "--quiet", "--force", *repo.push_options, remote, f"HEAD:refs/heads/{branch}", user=user)
         return repo.git("rev-parse", "HEAD").strip()
 
     def open(self, head: str, *, user: str = "bot") -> int:

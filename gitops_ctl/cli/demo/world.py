@@ -20,7 +20,7 @@ from gitops_ctl.local.workshop import run_kubectl
 Claim = Callable[[], Awaitable[bool]]
 _DEADLINE_S: Final = 180.0
 _FIRST_POLL_S: Final = 0.02
-_LAST_POLL_S: Final = 0.2
+_LAST_POLL_S: Final = 0.5
 
 
 def require(holds: object, otherwise: str) -> None:

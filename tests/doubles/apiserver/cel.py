@@ -1,9 +1,11 @@
 """Rules of `x-kubernetes-validations`: one compiled expression each, evaluated over plain JSON."""
 
+import hashlib
 import re
 from functools import cache, lru_cache
 from typing import Any
 
+import msgspec
 from cel_expr_python import cel
 from cel_expr_python.ext import ext_optional, ext_strings
 
@@ -38,6 +40,8 @@ RESERVED = frozenset(
 )
 IDENTIFIER = re.compile(r"^[A-Za-z_][A-Za-z0-9_]*$")
 ESCAPES = (("__", "__underscores__"), (".", "__dot__"), ("-", "__dash__"), ("/", "__slash__"))
+MOST_ANSWERS = 100_000
+_answers: dict[tuple[str, bytes], bool] = {}
 
 
 class RuleFailed(Exception):
@@ -73,10 +77,16 @@ class Rules:
         Raises:
             RuleFailed: it is neither true nor false.
         """
-        result = self._value(text, value, old)
-        if result.type() != cel.Type.BOOL:
-            raise RuleFailed(str(result.value()))
-        return result.value() is True
+        # To hand a tree to the engine takes far longer than to write it as JSON, and stories ask the same again and again.
+        question = text, hashlib.blake2b(msgspec.json.encode((value, old)), digest_size=16).digest()
+        if question not in _answers:
+            result = self._value(text, value, old)
+            if result.type() != cel.Type.BOOL:
+                raise RuleFailed(str(result.value()))
+            if len(_answers) >= MOST_ANSWERS:
+                _answers.clear()
+            _answers[question] = result.value() is True
+        return _answers[question]
 
     def message(self, text: str, *, value: Any, old: Any) -> str:
         result = self._value(text, value, old)

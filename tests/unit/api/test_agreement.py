@@ -8,6 +8,7 @@ import copy
 import json
 import math
 import re
+from functools import cache
 from typing import Any
 
 import hypothesis.strategies as st
@@ -163,12 +164,18 @@ def values_for(node: dict[str, Any]) -> st.SearchStrategy[Any]:
     return st.one_of(near)
 
 
+@cache
+def values_at(kind: str, place: int) -> st.SearchStrategy[Any]:
+    """Made once: to make and validate a strategy takes longer than to draw from it."""
+    return values_for(PLACES[kind][place][1])
+
+
 @st.composite
 def altered(draw: st.DrawFn, kind: str) -> dict[str, Any]:
     tree = copy.deepcopy(FULL[kind])
     for _ in range(draw(st.integers(1, 3))):
-        path, node = draw(st.sampled_from(PLACES[kind]))
-        replace(tree, path, draw(values_for(node)))
+        place = draw(st.sampled_from(range(len(PLACES[kind]))))
+        replace(tree, PLACES[kind][place][0], draw(values_at(kind, place)))
     return tree
 
 
