@@ -12,8 +12,8 @@ import importlib
 import math
 import os
 import ssl
-import tempfile
 from collections.abc import Awaitable, Callable
+from contextlib import ExitStack
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
@@ -26,6 +26,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import cut
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.linux import memory_file
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.kube.exec_credential import EXEC_LIMIT_S, run_exec_plugin
 
@@ -223,24 +224,17 @@ def _seconds_until(moment: str, now: datetime) -> float:
 
 async def _build(node: Any, context: str, cluster: dict[str, Any], user: dict[str, Any]) -> ClusterConfig:
     library = await _library(_KUBECONFIG)
-    with tempfile.TemporaryDirectory(prefix="gitops-ctl-") as directory:
-        # The library would leave keys in files until the process ends, and remember them; ours are gone at once.
+    with ExitStack() as files:
+        # The library would write keys to a disk, leave them there until the process ends, and remember them.
         for section in (cluster, user):
-            _spill(section, Path(directory))
+            for name in _DATA_FIELDS:
+                if data := section.pop(f"{name}-data", None):
+                    section[name] = files.enter_context(memory_file(base64.b64decode(data, validate=False)))
         loader = library.KubeConfigLoader(node, active_context=context, config_base_path=None)
         loaded = (await _library(_CLIENT)).Configuration()
         async with asyncio.timeout(EXEC_LIMIT_S):
             await loader.load_and_set(loaded)
         return _config_of(loaded)
-
-
-def _spill(section: dict[str, Any], directory: Path) -> None:
-    for name in _DATA_FIELDS:
-        if data := section.pop(f"{name}-data", None):
-            path = directory / name
-            path.touch(mode=0o600)
-            path.write_bytes(base64.b64decode(data, validate=False))
-            section[name] = str(path)
 
 
 def _config_of(loaded: Any) -> ClusterConfig:

@@ -57,12 +57,10 @@ async def test_a_token_and_a_server_make_a_cluster(tmp_path: Path) -> None:
     assert "s3cr3t" not in repr(config)
 
 
-async def test_embedded_certificates_are_used_and_leave_no_file(
+async def test_embedded_certificates_are_used_and_touch_no_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("TMPDIR", str(tmp_path / "t"))
-    (tmp_path / "t").mkdir()
-    monkeypatch.setattr("tempfile.tempdir", None)
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path / "nowhere"))
     certificate, key = a_certificate("client")
     b64 = {"cert": base64.b64encode(certificate).decode(), "key": base64.b64encode(key).decode()}
     user = {"client-certificate-data": b64["cert"], "client-key-data": b64["key"]}
@@ -71,7 +69,6 @@ async def test_embedded_certificates_are_used_and_leave_no_file(
         config = await load_cluster(written(tmp_path, tree), allow_exec=False)
     assert config.tls is not None
     assert [entry["subject"] for entry in config.tls.get_ca_certs()] == [((("commonName", "client"),),)]
-    assert list((tmp_path / "t").iterdir()) == []
 
 
 async def test_files_beside_the_kubeconfig_are_found(tmp_path: Path) -> None:
