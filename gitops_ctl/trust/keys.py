@@ -54,6 +54,7 @@ class OpenPgpKey:
         expires: of the primary key, None for never.
         revoked: by the certificate itself, softly or not.
         subkeys: fingerprint to (expires, revoked), signing-capable ones.
+        certified: fingerprint of the primary key and of those, to the time of the oldest self-signature that the key rests on.
     """
 
     trusted: TrustedKey
@@ -62,6 +63,7 @@ class OpenPgpKey:
     expires: datetime | None
     revoked: bool
     subkeys: Mapping[str, tuple[datetime | None, bool]]
+    certified: Mapping[str, datetime]
 
 
 @dataclass(frozen=True, slots=True)

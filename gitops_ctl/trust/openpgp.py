@@ -28,6 +28,7 @@ _EDDSA_CURVE = bytes.fromhex("2b06010401da470f01")
 _ECDSA_CURVES = tuple(bytes.fromhex(oid) for oid in ("2a8648ce3d030107", "2b81040022", "2b81040023"))
 _SIGNATURE_PACKET = 2
 _BINARY = 0
+_ABOUT_SUBKEYS = (SignatureType.SubkeyBinding, SignatureType.SubkeyRevocation)
 
 
 class CertificateRefused(ValueError):
@@ -36,20 +37,24 @@ class CertificateRefused(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class _KeyPacket:
-    """A primary key or sub-key with the signatures that follow it."""
+    """A primary key or sub-key with the signatures that follow it; `primary` is the fingerprint of its certificate."""
 
     packet: Any
     signatures: Sequence[Any]
+    primary: str
 
     @property
     def fingerprint(self) -> str:
         return str(self.packet.fingerprint)
 
     @property
+    def bindings(self) -> list[Any]:
+        dated = [packet for packet in self.signatures if packet.signature_created]
+        return [one for one in dated if one.signature_type == SignatureType.SubkeyBinding and _is_by(one, self.primary)]
+
+    @property
     def newest_binding(self) -> Any:
-        kinds = (SignatureType.SubkeyBinding,)
-        found = [packet for packet in self.signatures if packet.signature_type in kinds and packet.signature_created]
-        return max(found, key=lambda packet: packet.signature_created, default=None)
+        return max(self.bindings, key=lambda packet: packet.signature_created, default=None)
 
     @property
     def may_sign(self) -> bool:
@@ -98,7 +103,9 @@ def _loaded(certificate: Any, packets: Sequence[Any], *, fingerprint: str, trust
         raise CertificateRefused("it holds a secret key; export the public certificate")
     if certificate.fingerprint.lower() != fingerprint.lower():
         raise CertificateRefused(f"its fingerprint is {certificate.fingerprint.upper()}")
-    keys = _key_packets(packets)
+    # As the library has understood it: each key once, and each signature behind the key that it is about.
+    understood = list(PacketPile.from_bytes(bytes(certificate)))
+    keys = _key_packets(understood)
     signing = [keys[0], *(key for key in keys[1:] if key.may_sign)]
     for key in signing:
         _require_strong(key)
@@ -109,7 +116,23 @@ def _loaded(certificate: Any, packets: Sequence[Any], *, fingerprint: str, trust
         expires=certificate.expiration,
         revoked=bool(certificate.is_revoked) or keys[0].revoked,
         subkeys={key.fingerprint: (key.expires, key.revoked) for key in signing[1:]},
+        certified=_certified(understood, signing),
     )
+
+
+def _certified(packets: Sequence[Any], signing: Sequence[_KeyPacket]) -> dict[str, datetime]:
+    primary = signing[0].fingerprint
+    own = [one for one in packets if one.tag == Tag.Signature and _is_by(one, primary) and one.signature_created]
+    since = min(one.signature_created for one in own if one.signature_type not in _ABOUT_SUBKEYS)
+    bound = {
+        key.fingerprint: min((one.signature_created for one in key.bindings), default=since) for key in signing[1:]
+    }
+    return {primary: since, **{name: max(since, moment) for name, moment in bound.items()}}
+
+
+def _is_by(signature: Any, fingerprint: str) -> bool:
+    """Whether it names no other issuer."""
+    return fingerprint.lower().endswith(str(signature.issuer_fingerprint or signature.issuer_key_id or "").lower())
 
 
 def lookup_names(key: OpenPgpKey) -> tuple[str, ...]:
@@ -129,7 +152,7 @@ def _key_packets(packets: Sequence[Any]) -> list[_KeyPacket]:
             in_user_id = True
         elif packet.tag == Tag.Signature and found and not in_user_id:
             found[-1][1].append(packet)
-    return [_KeyPacket(packet, tuple(signatures)) for packet, signatures in found]
+    return [_KeyPacket(packet, tuple(signatures), str(found[0][0].fingerprint)) for packet, signatures in found]
 
 
 def _require_strong(key: _KeyPacket) -> None:
@@ -257,6 +280,7 @@ def _verified(payload: bytes, parsed: Any, *, candidates: Sequence[OpenPgpKey], 
         for key in candidates:
             if one.certificate.lower() == key.fingerprint:
                 return key, str(one.signing_key).lower()
+    _require_certified(parsed, candidates=candidates, seen=seen)
     raise SignatureRefused(
         "the signature does not belong to this content and key",
         code=ErrorCode.REVOKED_SIGNER if all(key.revoked for key in candidates) else None,
@@ -264,9 +288,30 @@ def _verified(payload: bytes, parsed: Any, *, candidates: Sequence[OpenPgpKey], 
     )
 
 
+def _require_certified(parsed: Any, *, candidates: Sequence[OpenPgpKey], seen: str) -> None:
+    """The library checks no signature that is older than all self-signatures of its key, and gpg exports only the newest one."""
+    issuer = (parsed.issuer_fingerprint or parsed.issuer_key_id or "").lower()
+    for key in candidates:
+        for name, since in key.certified.items():
+            if name.endswith(issuer) and parsed.created < since and not key.revoked:
+                raise SignatureRefused(
+                    f"the signature of {to_rfc3339(parsed.created)} cannot be checked: the certificate of {key.trusted.owner} "
+                    f"vouches for its key only since {to_rfc3339(since)}, as after a renewal",
+                    key_seen=seen,
+                    hint="sign the commit again",
+                )
+
+
 def _require_alive(key: OpenPgpKey, *, used: str, at: datetime) -> None:
     expires, revoked = key.subkeys.get(used, (None, False))
     seen = f"openpgp {key.fingerprint.upper()}"
+    if used != key.fingerprint and used not in key.subkeys:
+        raise SignatureRefused(
+            f"sub-key {used.upper()} of {key.trusted.owner} is no longer one for signing",
+            code=ErrorCode.UNKNOWN_SIGNER,
+            key_seen=seen,
+            hint=SIGN_AGAIN,
+        )
     if key.revoked or revoked:
         what = "certificate" if key.revoked else f"sub-key {used.upper()}"
         raise SignatureRefused(

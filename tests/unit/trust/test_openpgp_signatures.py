@@ -3,6 +3,7 @@
 Keys and signatures are made by gpg.  The comparison with what gpg and git say is in tests/peers/test_signatures.py.
 """
 
+import base64
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 
@@ -10,6 +11,7 @@ import pysequoia
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from pysequoia.packet import PacketPile, SignatureType, Tag
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.trust.keys import KeyRing
@@ -206,3 +208,49 @@ def _signature_of(key: GpgKey) -> bytes:
     if key.fingerprint not in _MADE:
         _MADE[key.fingerprint] = key.sign(PAYLOAD)
     return _MADE[key.fingerprint]
+
+
+@pytest.mark.parametrize("with_subkey", [False, True], ids=["primary key", "sub-key"])
+def test_a_signature_from_before_a_renewal_is_not_called_a_forgery(gpg_home: GpgHome, with_subkey: bool) -> None:
+    key = GpgKey.generate(
+        gpg_home, name=f"renewed-{with_subkey}", created="20250101T000000!", signing_subkey=with_subkey
+    )
+    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    which = ["*"] if with_subkey else []
+    gpg_home.run("--quick-set-expire", key.fingerprint, "50y", *which, moment="20250301T000000!")
+    with pytest.raises(SignatureRefused, match="only since 2025-03-01T00:00:00Z, as after a renewal"):
+        signer(PAYLOAD, signature, ring_of(person("ann", certificate(key))), at=now())
+
+
+def packets_of(key: GpgKey) -> list[object]:
+    return list(PacketPile.from_bytes(key.public.encode()))
+
+
+def ring_with(key: GpgKey, packets: list[object]) -> KeyRing:
+    """With a certificate that somebody has put together by hand."""
+    body = base64.encodebytes(b"".join(map(bytes, packets))).decode()
+    text = f"-----BEGIN PGP PUBLIC KEY BLOCK-----\n\n{body}-----END PGP PUBLIC KEY BLOCK-----\n"
+    return ring_of(person("ann", {"openpgp": {"fingerprint": key.fingerprint, "certificate": text}}))
+
+
+@pytest.mark.parametrize("how", ["out of place", "the sub-key once more"])
+def test_the_revocation_of_a_sub_key_counts_however_the_packets_are_ordered(gpg_home: GpgHome, how: str) -> None:
+    key = GpgKey.generate(gpg_home, name=f"retired-{len(how)}", created="20250101T000000!", signing_subkey=True)
+    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    before = packets_of(key)
+    superseded = b"key 1\nrevkey\ny\n2\n\ny\nsave\n"
+    gpg_home.run("--command-fd=0", "--edit-key", key.fingerprint, data=superseded, moment="20250601T000000!")
+    after = packets_of(key)
+    revocations = [one for one in after if one.signature_type == SignatureType.SubkeyRevocation]
+    assert before[3].tag == Tag.PublicSubkey
+    packets = [*before[:3], *revocations, *before[3:]] if how == "out of place" else [*after, *before[3:]]
+    assert verdict_on(PAYLOAD, signature, ring_with(key, packets), at=now()) == "RevokedSigner"
+
+
+def test_the_binding_of_another_key_does_not_extend_an_expired_sub_key(gpg_home: GpgHome) -> None:
+    key = GpgKey.generate(gpg_home, name="lapsed", created="20250101T000000!", signing_subkey=True)
+    gpg_home.run("--quick-set-expire", key.fingerprint, "60d", "*", moment="20250102T000000!")
+    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    foreign = packets_of(GpgKey.generate(gpg_home, name="lender", signing_subkey=True))[-1]
+    with pytest.raises(SignatureRefused, match="expired at 2025-03-03"):
+        signer(PAYLOAD, signature, ring_with(key, [*packets_of(key), foreign]), at=now())
