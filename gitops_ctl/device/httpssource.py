@@ -125,7 +125,7 @@ def _context(authorities: bytes | None) -> ssl.SSLContext:
     if authorities is None:
         context.load_default_certs()
     else:
-        context.load_verify_locations(cadata=authorities.decode("ascii"))
+        context.load_verify_locations(cadata=authorities.decode("ascii", "ignore"))
     return context
 
 

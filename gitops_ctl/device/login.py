@@ -16,7 +16,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.device.hostkey import HostKey, pinned_keys
+from gitops_ctl.core.hostkey import HostKey, pinned_keys
 
 _KEY_CLASSES: Final = (
     (ed25519.Ed25519PrivateKey, paramiko.Ed25519Key),

@@ -23,8 +23,8 @@ from ncclient.transport.ssh import SSHSession
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
+from gitops_ctl.core.hostkey import HostKey, negotiated
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.device.hostkey import HostKey, negotiated
 from gitops_ctl.device.login import Endpoint, is_refusal, key_of
 from gitops_ctl.device.netconfframing import LARGEST_REPLY, Framing
 from gitops_ctl.device.netconfreply import BASE, Reply, read_reply

@@ -16,8 +16,8 @@ from typing import Final, TypeVar
 
 import paramiko
 
+from gitops_ctl.core.hostkey import negotiated
 from gitops_ctl.device.addresses import ImageEndpoint
-from gitops_ctl.device.hostkey import negotiated
 from gitops_ctl.device.imagedownload import CONNECT_S, SILENCE_S, Download, refused, require_size, unreachable
 from gitops_ctl.device.login import Endpoint, is_refusal, key_of
 

@@ -33,7 +33,7 @@ async def read_credentials(client: KubeClient, *, source: GitSource) -> Credenti
     data = await _secret(client, namespace=source.metadata.namespace, name=reference.name)
     subject = f"Secret/{source.metadata.namespace}/{reference.name}"
     if "bearerToken" in data:
-        return Credentials(bearer_token=_text(data, "bearerToken", subject=subject))
+        return Credentials(bearer_token=_bearer_token(data, subject=subject))
     if "identity" in data:
         passphrase = _text(data, "password", subject=subject) if "password" in data else ""
         key = _text(data, "identity", subject=subject, strip=False)
@@ -175,6 +175,19 @@ def _missing(subject: str, *, key: str) -> BlockedError:
         subject=subject,
         hint=f"add the key {key}",
     )
+
+
+def _bearer_token(data: Mapping[str, bytes], *, subject: str) -> str:
+    """It goes into a header as it is."""
+    token = _text(data, "bearerToken", subject=subject)
+    if not (token.isascii() and token.isprintable()):
+        raise BlockedError(
+            "the key bearerToken holds a line break, or a character other than printable ASCII",
+            code=ErrorCode.CREDENTIALS_MISSING,
+            subject=subject,
+            hint="store the token alone",
+        )
+    return token
 
 
 def _text(data: Mapping[str, bytes], key: str, *, subject: str, strip: bool = True) -> str:

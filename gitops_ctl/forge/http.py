@@ -256,7 +256,7 @@ def _context(ca: bytes | None, request: httpx2.Request) -> ssl.SSLContext:
         context.load_default_certs()
         return context
     try:
-        context.load_verify_locations(cadata=ca.decode("ascii"))
+        context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
     except (ssl.SSLError, ValueError):
         message = f"{_call(request)}: the CA bundle holds no certificate that can be read"
         raise BlockedError(message, code=ErrorCode.CERTIFICATE_REFUSED) from None

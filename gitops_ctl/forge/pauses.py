@@ -45,7 +45,7 @@ def retry_after(headers: Mapping[str, str], *, now: datetime) -> float | None:
     text = headers.get("retry-after", "").strip()
     if text.isascii() and text.isdigit():
         return min(LONGEST_S, float(text[:9]))
-    with suppress(ValueError, TypeError):
+    with suppress(ValueError, TypeError, OverflowError):
         return _bounded((parsedate_to_datetime(text) - now).total_seconds())
     return None
 

@@ -8,10 +8,12 @@ import base64
 import http.client
 import re
 import ssl
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.git.failures import from_status, host_refused, printable
 from gitops_ctl.git.fetching import Credentials, FetchRequest, RemoteTip
 
@@ -50,24 +52,50 @@ def authorization(credentials: Credentials | None) -> str:
     return ""
 
 
-def _ask(request: FetchRequest) -> dict[str, str]:
+def require_no_redirect_of_push(request: FetchRequest) -> None:
+    """Ask as a push begins: libgit2 would follow to another path or port of the host.  Every other failure is left for the push to tell.
+
+    Raises:
+        Refused: URL_REFUSED.
+    """
+    with suppress(OSError, http.client.HTTPException), _get(request, service="git-receive-pack") as answer:
+        if http.HTTPStatus.MULTIPLE_CHOICES <= answer.status < http.HTTPStatus.BAD_REQUEST:
+            raise _error_of(answer, request)
+
+
+@contextmanager
+def _get(request: FetchRequest, *, service: str) -> Iterator[http.client.HTTPResponse]:
     url = request.url
-    authority = request.ca.decode() if request.ca else None
     headers = {"User-Agent": USER_AGENT, "Accept": "*/*", "Pragma": "no-cache"}
     if value := authorization(request.credentials):
         headers["Authorization"] = value
+    # Bundles name their authorities in comments, in any language.
+    context = ssl.create_default_context(cadata=request.ca.decode("ascii", "ignore") if request.ca else None)
+    host = url.host.strip("[]")
+    with closing(
+        http.client.HTTPSConnection(host, url.port, timeout=request.limits.timeout_s, context=context)
+    ) as connection:
+        connection.request("GET", f"{url.path}/info/refs?service={service}", headers=headers)
+        with connection.getresponse() as answer:
+            yield answer
+
+
+def _error_of(answer: http.client.HTTPResponse, request: FetchRequest) -> GitopsError:
+    seen = {name.lower(): value for name, value in answer.getheaders()}
+    return from_status(
+        answer.status, seen, url=request.url.display, has_credentials=bool(authorization(request.credentials))
+    )
+
+
+def _ask(request: FetchRequest) -> dict[str, str]:
+    url = request.url
     try:
-        context = ssl.create_default_context(cadata=authority)
-        host = url.host.strip("[]")
-        connection = http.client.HTTPSConnection(host, url.port, timeout=request.limits.timeout_s, context=context)
-        connection.request("GET", f"{url.path}/info/refs?service={_SERVICE}", headers=headers)
-        answer = connection.getresponse()
-        if answer.status != http.HTTPStatus.OK:
-            seen = {name.lower(): value for name, value in answer.getheaders()}
-            raise from_status(answer.status, seen, url=url.display, has_credentials=bool(value))
-        if answer.getheader("Content-Type", "") != _KIND:
-            raise _failed(url.display, "it does not answer as a Git server")
-        return _parse(answer.read(MAX_ANSWER_BYTES + 1), url.display)
+        with _get(request, service=_SERVICE) as answer:
+            if answer.status != http.HTTPStatus.OK:
+                raise _error_of(answer, request)
+            if answer.getheader("Content-Type", "") != _KIND:
+                raise _failed(url.display, "it does not answer as a Git server")
+            return _parse(answer.read(MAX_ANSWER_BYTES + 1), url.display)
     except ssl.SSLCertVerificationError as error:
         raise host_refused(url.display, secure_shell=False, why=error.verify_message) from error
     except ssl.SSLError as error:

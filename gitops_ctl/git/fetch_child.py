@@ -22,7 +22,8 @@ from pygit2.enums import ConfigLevel, CredentialType
 from pygit2.remotes import TransferProgress
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, InternalError, NotFound, TransientError
+from gitops_ctl.core.errors import GitopsError, InternalError, NotFound, TerminalError, TransientError
+from gitops_ctl.core.hostkey import known_hosts_line, pinned_keys
 from gitops_ctl.core.jsonvalue import JsonObject, list_at, text_at
 from gitops_ctl.git.collect import collect_garbage
 from gitops_ctl.git.deepen import Download, update
@@ -210,7 +211,7 @@ def set_library(request: FetchRequest, scratch: Path) -> None:
     _require_host_proof(request)
     home = scratch / ".ssh"
     home.mkdir(mode=0o700)
-    (home / "known_hosts").write_bytes(request.known_hosts or b"")
+    (home / "known_hosts").write_text(_plain_known_hosts(request), encoding="ascii")
     settings = pygit2.settings
     settings.homedir = str(scratch)
     for level in (ConfigLevel.SYSTEM, ConfigLevel.XDG, ConfigLevel.GLOBAL, ConfigLevel.PROGRAMDATA):
@@ -230,6 +231,19 @@ def set_library(request: FetchRequest, scratch: Path) -> None:
     settings.server_connect_timeout = int(request.limits.timeout_s * MILLISECONDS)
     settings.mwindow_size = WINDOW_BYTES
     settings.mwindow_mapped_limit = MAPPED_BYTES
+
+
+def _plain_known_hosts(request: FetchRequest) -> str:
+    """The keys of this server alone: libssh2 knows no `@revoked` and no patterns, and lets a line without port outvote one with it."""
+    url = request.url
+    if url.scheme != "ssh":
+        return ""
+    host = url.host.strip("[]")
+    try:
+        keys = pinned_keys((request.known_hosts or b"").decode(errors="replace"), host=host, port=url.port)
+    except TerminalError as error:
+        raise TransientError(error.message, code=ErrorCode.HOST_KEY_REFUSED, subject=url.display) from error
+    return "".join(f"{known_hosts_line(key, host=host, port=url.port)}\n" for key in keys)
 
 
 def _believe_the_system() -> None:

@@ -55,7 +55,7 @@ def prepare_repository(path: Path) -> None:
     if not _is_made(path):
         flags = RepositoryInitFlag.BARE | RepositoryInitFlag.MKPATH | RepositoryInitFlag.NO_DOTGIT_DIR
         repository = pygit2.init_repository(path, flags=flags)
-        # Redirects are refused: credentials would go along to a place that nobody named.
+        # Credentials would go along to a place that nobody named.  This stops a redirect to another host; discovery.py refuses the others.
         repository.config[REDIRECTS] = False
         repository.free()
     if _is_torn(path):

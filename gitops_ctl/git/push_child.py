@@ -15,6 +15,7 @@ from pygit2.remotes import PushUpdate
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, InternalError, TransientError
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
+from gitops_ctl.git.discovery import require_no_redirect_of_push
 from gitops_ctl.git.failures import from_library, printable
 from gitops_ctl.git.fetch_child import (
     StrictCallbacks,
@@ -76,11 +77,13 @@ def push(request: PushRequest) -> JsonObject:
     """Send it, or say why not; libgit2's settings are those of the request.
 
     Raises:
-        Refused: REFSPEC_REFUSED.  InternalError: the commit is not the small change that was announced.
+        Refused: REFSPEC_REFUSED, URL_REFUSED.  InternalError: the commit is not the small change that was announced.
         TransientError: with 30xx codes.
     """
     request.require_safe()
     _require_small(request)
+    if request.remote.url.scheme == "https":
+        require_no_redirect_of_push(request.remote)
     repository = pygit2.Repository(str(request.remote.repository))
     remote = repository.remotes.create_anonymous(request.remote.url.normalised)
     callbacks = _PushCallbacks(request)

@@ -21,6 +21,7 @@ _FORM: Final = re.compile(
     r"(?P<host>\[[0-9a-fA-F:.]+\]|[^:/@\[\]]*)(?::(?P<port>[^/]*))?(?P<path>/.*)?"
 )
 _HOST: Final = re.compile(r"\[[0-9a-fA-F:.]+\]|[a-zA-Z0-9](?:[a-zA-Z0-9._-]*[a-zA-Z0-9])?")
+_LONGEST_LABEL: Final = 63
 _USER: Final = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9._+-]*")
 _PATH: Final = re.compile(r"(?:/[A-Za-z0-9._~+@=:,%-]+)+/?")
 _SHORT_FORM: Final = re.compile(r"[\w.-]+@[\w.-]+:\S+")
@@ -74,7 +75,7 @@ def parse_url(text: str, *, allow_file: bool = False) -> GitUrl:
         if user or host or found["port"]:
             raise _refused("a file address has three slashes and no host")
         return GitUrl(scheme, "", "", 0, path, f"file://{path}")
-    if not _HOST.fullmatch(host):
+    if not _HOST.fullmatch(host) or not all(0 < len(label) <= _LONGEST_LABEL for label in host.split(".")):
         raise _refused("the host is no host name and no address")
     _require_user(scheme, user)
     port = _port(found["port"], _PORTS[scheme])

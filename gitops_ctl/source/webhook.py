@@ -176,7 +176,8 @@ def webhook_app(*, secret_of: SecretOf, trigger: Trigger, clock: Clock) -> web.A
         poll(source)
         return _answer(202, "polled")
 
-    app = web.Application(client_max_size=BODY_LIMIT_BYTES)
+    # No forge compresses a delivery, and nothing is unpacked for somebody who has not yet shown a signature.
+    app = web.Application(client_max_size=BODY_LIMIT_BYTES, handler_args={"auto_decompress": False})
     app.router.add_post("/hooks/{namespace}/{name}", deliver)
     return app
 

@@ -127,9 +127,10 @@ async def test_G04_a_server_error_is_tried_again_and_clears(server, transport, r
         ({"Date": "Thu, 01 Jan 2026 00:00:00 GMT", "Retry-After": "Thu, 01 Jan 2026 00:02:00 GMT"}, 120.0),
         ({"Retry-After": "99999999"}, 86400.0),
         ({"Retry-After": "soon"}, None),
+        ({"Retry-After": f"Thu, 01 Jan 2026 00:02:00 +{'9' * 20}"}, None),
         ({}, None),
     ],
-    ids=["seconds", "date", "too long", "nonsense", "none"],
+    ids=["seconds", "date", "too long", "nonsense", "endless offset", "none"],
 )
 async def test_G20_the_wait_that_a_server_asks_for_is_passed_on(server, transport, request_for, headers, wait):
     server.script(
@@ -161,6 +162,11 @@ async def test_a_certificate_that_is_not_the_hosts_own_is_refused(
     with HttpsGitServer(tmp_path / "srv", authority.issue(tmp_path / "tls", **made)) as server:
         error = await error_of(transport.fetch(request_for(server)))
     assert (error.code, words in error.message) == (ErrorCode.CERTIFICATE_REFUSED, True)
+
+
+async def test_a_ca_bundle_may_have_comments_in_any_language(server, transport, request_for, authority, repo):
+    bundle = "\ufeff# Főtanúsítvány\n".encode() + authority.pem
+    assert (await transport.fetch(request_for(server, ca=bundle))).tip == repo.head()
 
 
 async def test_a_ca_that_is_no_certificate_is_said_so(server, transport, request_for):

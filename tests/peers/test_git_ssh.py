@@ -87,9 +87,16 @@ async def test_a_key_with_a_passphrase_needs_it(server, transport, request_for, 
     assert "sesame" not in str(error)
 
 
-@pytest.mark.parametrize("known", ["wrong key", "another host", "another port"])
+@pytest.mark.parametrize(
+    "known", ["wrong key", "another host", "another port", "revoked", "negated", "outvoted", "damaged"]
+)
 async def test_a_host_that_known_hosts_does_not_prove_is_refused(server, transport, request_for, keys, known):
+    own, name = keys["host"].public, f"[127.0.0.1]:{server.port}"
     lines = {
+        "revoked": f"{name} {own}\n@revoked * {own}\n".encode(),
+        "negated": f"{name},!{name} {own}\n".encode(),
+        "outvoted": f"127.0.0.1 {own}\n{name} {keys['host2'].public}\n".encode(),
+        "damaged": f"{name} {own}\n@revoked \xff\n".encode("latin-1"),
         "wrong key": server.known_hosts.replace(keys["host"].public.encode(), keys["host2"].public.encode()),
         "another host": b"[192.0.2.1]:22 " + keys["host"].public.encode(),
         "another port": f"[127.0.0.1]:1 {keys['host'].public}".encode(),
@@ -97,6 +104,12 @@ async def test_a_host_that_known_hosts_does_not_prove_is_refused(server, transpo
     error = await error_of(transport.fetch(request_for(server, known_hosts=lines[known])))
     assert isinstance(error, TransientError)
     assert (error.code, error.reason) == (ErrorCode.HOST_KEY_REFUSED, "HostKeyRefused")
+
+
+@pytest.mark.parametrize("form", ["[127.0.0.*]:{} {}\n", "[127.0.0.1]:{} {}\r\n"], ids=["pattern", "CRLF"])
+async def test_known_hosts_is_read_as_openssh_reads_it(server, transport, request_for, keys, repo, form):
+    line = form.format(server.port, " ".join(keys["host"].public.split()[:2]))
+    assert (await transport.fetch(request_for(server, known_hosts=line.encode()))).tip == repo.head()
 
 
 @pytest.mark.parametrize(

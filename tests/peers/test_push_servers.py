@@ -15,7 +15,7 @@ from gitops_ctl.git.writing import Identity, borrow_objects, commit_files
 from tests.support.git_bare import BareRemote
 from tests.support.git_children import error_of
 from tests.support.git_keys import SshKey
-from tests.support.git_servers import Authority, HttpsGitServer, SshGitServer
+from tests.support.git_servers import Authority, Fault, HttpsGitServer, SshGitServer
 
 pytestmark = pytest.mark.peers
 OURS = "gitops-ctl/taloscluster-site-1-0123456789abcdef"
@@ -103,3 +103,21 @@ async def test_P02_a_push_over_https_with_a_private_authority_from_a_shallow_cop
             error = await error_of(ChildTransport().push(replace(push, remote=replace(push.remote, **change))))  # type: ignore[arg-type]
             assert error.code is code, error  # type: ignore[attr-defined]
             assert WORD not in str(error)
+
+
+async def test_a_push_follows_no_redirect_to_another_port_of_its_host(tmp_path: Path, remote: BareRemote):
+    authority = Authority()
+    certificate = authority.issue(tmp_path / "tls")
+    with HttpsGitServer(tmp_path, certificate) as server, HttpsGitServer(tmp_path, certificate) as other:
+        request = FetchRequest(
+            url=parse_url(server.url(remote.path.name)),
+            repository=tmp_path / "copy",
+            ref=Ref("branch", "main"),
+            credentials=Credentials(bearer_token=WORD),
+            ca=authority.pem,
+        )
+        push = await prepared(request, tmp_path)
+        place = other.url(f"{remote.path.name}/info/refs?service=git-receive-pack")
+        server.script(Fault(on="info/refs", status=302, headers={"Location": place}, times=-1))
+        error = await error_of(ChildTransport().push(push))
+    assert (error.code, other.requests) == (ErrorCode.URL_REFUSED, [])  # type: ignore[attr-defined]

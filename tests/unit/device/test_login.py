@@ -7,7 +7,7 @@ from cryptography.hazmat.primitives.asymmetric import dsa, ec, ed25519, rsa
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.device.login import endpoint_of, key_of
-from tests.unit.device.test_hostkey import KEYS
+from tests.unit.core.test_hostkey import KEYS
 
 PRIVATE = {
     "ed25519": ed25519.Ed25519PrivateKey.generate(),

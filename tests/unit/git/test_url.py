@@ -65,3 +65,9 @@ def test_the_short_form_of_ssh_is_refused_with_the_long_one_as_hint():
     with pytest.raises(Refused) as caught:
         parse_url("git@git.example.net:net/work.git")
     assert "ssh://user@host/path" in caught.value.hint
+
+
+@pytest.mark.parametrize("host", ["git..example.net", f"{'a' * 64}.example.net"], ids=["empty", "too long"])
+def test_a_label_that_no_resolver_takes_is_refused(host):
+    with pytest.raises(Refused, match="no host name"):
+        parse_url(f"https://{host}/network.git")

@@ -56,8 +56,10 @@ async def test_each_kind_of_credential_is_read(data: dict[str, bytes], found: Cr
         ({}, "does not exist"),
         ({"username": b"u"}, "none of: username and password"),
         ({"bearerToken": b"secret\xff"}, "the key bearerToken is no UTF-8 text"),
+        ({"bearerToken": b"secret\nmore"}, "holds a line break"),
+        ({"bearerToken": "secret\u200b".encode()}, "other than printable ASCII"),
     ],
-    ids=["no Secret", "half of a pair", "no text"],
+    ids=["no Secret", "half of a pair", "no text", "two lines", "invisible character"],
 )
 async def test_a_bad_secret_is_a_named_wait_that_shows_nothing_of_it(data: dict[str, bytes], said: str) -> None:
     with pytest.raises(BlockedError, match=said) as caught:

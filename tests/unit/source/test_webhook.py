@@ -197,3 +197,8 @@ async def test_H20_a_chunked_body_is_cut_off_at_the_limit(endpoint: Endpoint) ->
 async def test_an_event_that_is_no_push_is_acknowledged_and_left_alone(endpoint: Endpoint) -> None:
     assert await endpoint.post(X_Gitea_Signature=signed(PUSH), X_Gitea_Event="issues") == 200
     assert endpoint.triggered == []
+
+
+async def test_nothing_is_unpacked_for_a_stranger(endpoint: Endpoint) -> None:
+    assert await endpoint.post(b"this is not what it says", Content_Encoding="gzip") == 401
+    assert endpoint.triggered == []

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.device.hostkey import HostKey, known_hosts_line, negotiated, pinned_keys
+from gitops_ctl.core.hostkey import HostKey, known_hosts_line, negotiated, pinned_keys
 
 HOST, PORT = "192.0.2.17", 830
 

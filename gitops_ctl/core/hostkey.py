@@ -1,4 +1,4 @@
-"""Host keys of devices, pinned by a known_hosts text (devices.md, sections 2 and 6; rollouts.md, section 5.1).
+"""Host keys of devices and Git servers, pinned by a known_hosts text (devices.md, sections 2 and 6; rollouts.md, section 5.1).
 
 Nothing is ever taken on trust: a text without a key for the address is an error, and so is one that cannot be read, because a
 line that is skipped may be the one that pins.  Entries for `[address]:port` win over entries for the bare address.  Keys are
