@@ -52,6 +52,8 @@ class InventoryEntry(Model):
     """True: the document last applied said that the object is never pruned."""
     prune_base: Count | None = None
     """Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent` is a share of."""
+    ignored: bool | None = None
+    """True: its newest document was in mode `Ignore` or in an ignored file; the object stays when the Sync is deleted."""
     file: Annotated[str, Field(max_length=4096)] | None = None
     line: Count | None = None
 

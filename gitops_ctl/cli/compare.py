@@ -181,15 +181,21 @@ class _Comparing:
     async def _answered(self, desired: Desired, live: JsonObject | None, path: str) -> Item:
         """The item by the server's answer to a dry run."""
         try:
-            return compared_item(desired, live, await self._dry_run(path, desired))
+            return compared_item(desired, live, await self._dry_run_or_force(path, desired, live))
         except FieldConflict as error:
-            if not self._may_force(desired, live, error):
-                return _conflict(desired, error)
-            return compared_item(desired, live, await self._dry_run(path, desired, force=True))
+            return _conflict(desired, error)
         except ServerRefused as error:
             if live is None or not error.immutable_fields:
                 raise
             return _immutable(desired, error, uid=text_at(live, "metadata", "uid"))
+
+    async def _dry_run_or_force(self, path: str, desired: Desired, live: JsonObject | None) -> JsonObject:
+        try:
+            return await self._dry_run(path, desired)
+        except FieldConflict as error:
+            if not self._may_force(desired, live, error):
+                raise
+            return await self._dry_run(path, desired, force=True)
 
     async def _dry_run(self, path: str, desired: Desired, *, force: bool = False) -> JsonObject:
         client, account = self._question.cluster.client, self._question.account

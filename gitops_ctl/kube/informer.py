@@ -8,7 +8,8 @@ Rules that make it hold (H08, H09, H17, H18, gitops.md, section 13):
     a backup accepts our version and says nothing.
   * A server that was away is listed again: it may have been restored, and once its versions have caught up with ours a
     resumed stream looks healthy and never tells what went back.  Only a stream that ended, broke or was throttled is resumed.
-  * A kind that is not served, or may not be read, is not known: the cache stays, but `usable` is False.
+  * A kind that is not served, may not be read, or whose list cannot be understood is not known: the cache stays, but `usable`
+    is False.
 """
 
 import asyncio
@@ -28,6 +29,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.answers import Gone, KindNotServed
 from gitops_ctl.kube.cache import Cache, Change, Entry, changes_of_event, diff_relist, is_mass_removal
+from gitops_ctl.kube.lines import ProtocolFailed
 from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.transport import IDLE_S, PAGE_SIZE, KubeClient, StreamBroken, StreamSilent, WatchEvent
 
@@ -52,7 +54,16 @@ class State(enum.Enum):
     BACKOFF = "Backoff"
     ABSENT = "Absent"
     FORBIDDEN = "Forbidden"
+    UNREADABLE = "Unreadable"
     STOPPED = "Stopped"
+
+
+BLIND: Final = frozenset({State.ABSENT, State.FORBIDDEN, State.UNREADABLE})
+"""States in which no change is heard of, and that last until a list succeeds."""
+
+
+class ListUnreadable(Unavailable):
+    """The server answered, and some object of the answer is beyond us."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +121,7 @@ class Informer(Generic[T]):
         metadata_only: bool = False,
         page_size: int = PAGE_SIZE,
     ) -> None:
-        """`trim` keeps what others need of an object, and never raises.  `selector` is a label selector.
+        """`trim` keeps what others need of an object; when it raises, the kind is not known.  `selector` is a label selector.
 
         With `metadata_only` the server sends no more than the metadata: what stands in a Secret never comes here.
         """
@@ -174,18 +185,28 @@ class Informer(Generic[T]):
             await self._back_off(State.FORBIDDEN, error)
         except (StreamClosedEarly, RateLimited) as error:
             await self._back_off(State.BACKOFF, error)
+        except ListUnreadable as error:
+            self._lose_sight()
+            await self._back_off(State.UNREADABLE, error)
         except GitopsError as error:
             self._version = None
             await self._back_off(State.BACKOFF, error)
+        except Exception as error:  # one odd object must not end, unnoticed, what everybody's view of the kind rests on
+            log.exception("an object cannot be taken", path=self._path)
+            self._lose_sight()
+            await self._back_off(State.UNREADABLE, ListUnreadable(f"an object cannot be taken: {type(error).__name__}"))
 
     async def _attempt(self) -> None:
         """A list when one is needed, then one stream; returns when the server ended a healthy one."""
         now_s = self._client.clock.boot_s()
         safety = self._version is not None and now_s >= self._safety_due_s
         if self._version is None or safety:
-            if self.health.state not in (State.ABSENT, State.FORBIDDEN):  # it stays that until a list says otherwise
+            if self.health.state not in BLIND:
                 self._set(State.LISTING)
-            await self._list(safety=safety)
+            try:
+                await self._list(safety=safety)
+            except ProtocolFailed as error:
+                raise ListUnreadable(f"the list cannot be read: {error.message}", subject=self._path) from error
         if self.suspect:
             await self._client.clock.sleep(self._timing.confirm_s)
             self._version = None

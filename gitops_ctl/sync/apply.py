@@ -172,6 +172,11 @@ class _Attempt:
     async def run(self) -> Applied:
         desired = self.action.desired
         resource = await self.target.mapper.resource(desired.gvk)
+        if desired.id.namespace and not resource.namespaced:
+            # The kind came after the pass began; the next one knows which object the document means.
+            return _held(
+                self.action, ErrorCode.KIND_NOT_SERVED, "its kind has just turned out to be cluster-scoped", retry=True
+            )
         path = resource.path(desired.id.namespace, desired.id.name)
         if self.action.look_first or desired.mode is Mode.IF_NOT_PRESENT:
             found = await self.target.client.find(path, account=self.target.account)
@@ -210,12 +215,9 @@ class _Attempt:
 
     async def _apply(self, path: str, body: bytes, resource: Resource) -> Applied:
         try:
-            answer = await self._send_migrated(path, body, resource)
+            answer = await self._send_or_force(path, body, resource)
         except FieldConflict as error:
-            if not await self._may_force(error, path):
-                return self._conflict(error)
-            self.took_from = tuple(sorted({cause.manager for cause in error.causes if cause.manager}))
-            answer = await self._send(path, body, force=True)
+            return self._conflict(error)
         except ServerRefused as error:
             if error.immutable_fields:
                 return await self._recreate(path, body, resource, error)
@@ -226,6 +228,15 @@ class _Attempt:
             except FieldConflict as error:
                 return self._conflict(error, retry=True)
         return Applied(self.action, self.target.view(self.action.desired, answer), took_from=self.took_from)
+
+    async def _send_or_force(self, path: str, body: bytes, resource: Resource) -> JsonObject:
+        try:
+            return await self._send_migrated(path, body, resource)
+        except FieldConflict as error:
+            if not await self._may_force(error, path):
+                raise
+            self.took_from = tuple(sorted({cause.manager for cause in error.causes if cause.manager}))
+            return await self._send(path, body, force=True)
 
     async def _send_migrated(self, path: str, body: bytes, resource: Resource) -> JsonObject:
         """Apply; where the managers' entries name a version that is gone, after they were renamed (S11)."""

@@ -18,7 +18,7 @@ from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, Obj
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.kube.cache import Change
-from gitops_ctl.kube.informer import Informer, State, Timing
+from gitops_ctl.kube.informer import BLIND, Informer, State, Timing
 from gitops_ctl.kube.mapper import Mapper, Resource
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.digestview import view_of
@@ -234,7 +234,7 @@ class LiveCluster:
     def is_watched(self, kind: GroupVersionKind) -> bool:
         """Whether changes of that kind are heard of."""
         informer = self._informer(kind)
-        return informer is not None and informer.health.state not in (State.FORBIDDEN, State.ABSENT)
+        return informer is not None and informer.health.state not in BLIND
 
     def served_as(self, kind: GroupVersionKind) -> GroupVersionKind:
         """The version under which a kind of an entry is read and deleted."""
@@ -246,7 +246,9 @@ class LiveCluster:
         return {
             kind: informer.health.error.message
             for kind, informer in informers.items()
-            if informer is not None and informer.health.state is State.FORBIDDEN and informer.health.error is not None
+            if informer is not None
+            and informer.health.state in (State.FORBIDDEN, State.UNREADABLE)
+            and informer.health.error is not None
         }
 
 

@@ -163,7 +163,9 @@ def missing_need(run: Pass, desired: Desired) -> str:
         if seen is None:
             return f"waits for {item}, which is not there yet"
         if not isinstance(seen, Unseen) and _status(seen.health, run) is not HealthStatus.CURRENT:
-            return f"waits for {item}, which is {_status(seen.health, run)}: {seen.health.message}"
+            # The words of somebody else's object were read with the manager's rights, not with those of this unit.
+            words = f": {seen.health.message}" if seen.owner == other.owner.mark(item) else ""
+            return f"waits for {item}, which is {_status(seen.health, run)}{words}"
     return ""
 
 

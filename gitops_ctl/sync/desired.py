@@ -234,6 +234,9 @@ class _Builder:
         if (first := self.objects.get(identity)) is not None:
             text = f"{identity} is declared twice by spec.targetNamespace, first in {first.file}:{first.line}"
             return ErrorCode.DUPLICATE_IDENTITY, text
+        if identity.namespace and self.scope(document.gvk) is False:
+            # The server would drop it, and one object would have two identities, each with an owner.
+            return ErrorCode.SCHEMA, f"{identity.kind} is cluster-scoped and has no namespace; remove the namespace"
         if not identity.namespace and self.scope(document.gvk):
             return ErrorCode.RULE, "the document names no namespace, and spec.targetNamespace of the Sync is not set"
         return None

@@ -64,7 +64,7 @@ def _member(value: JsonValue, key: str, below: JsonValue) -> JsonValue:
             return _ABSENT if found is None else live_values(found, deeper)
         case "v:":
             return isinstance(value, list) and json.loads(name) in value
-        case "i:" if isinstance(value, list) and int(name) < len(value):
+        case "i:" if isinstance(value, list) and 0 <= int(name) < len(value):
             return live_values(value[int(name)], deeper)
         case _:
             return key == "." or _ABSENT

@@ -4,6 +4,7 @@ Neither the source nor a healthy unit is needed (R09).  The guards hold here as 
 """
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
@@ -121,7 +122,8 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
         declared=others.keys() | await world.listing.recorded_by_others(sync, going=memory.entries.values()),
         plural_of=discovery.plural_of,
     )
-    pruned = await remove_unlisted(removal, tuple(memory.entries.values()), memory=memory, total=len(memory.entries))
+    entries = [replace(entry, keep=True) if entry.ignored else entry for entry in memory.entries.values()]
+    pruned = await remove_unlisted(removal, entries, memory=memory, total=len(memory.entries))
     # With the Sync gone nobody would look after what was kept on purpose: it stays, without us.
     released = await remover.release([memory.entries[item] for item in pruned.kept], owner=world.listing.owner_of(sync))
     # Its entry is what keeps a namespace or a definition from going, as long as a further round may judge one.

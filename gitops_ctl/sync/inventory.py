@@ -62,6 +62,7 @@ def entry_tree(entry: Entry) -> dict[str, JsonValue]:
         "appliedDigest": entry.applied,
         "pruneDisabled": entry.keep,
         "pruneBase": entry.prune_base,
+        "ignored": entry.ignored,
         "file": entry.file,
     }
     return {name: value for name, value in members.items() if value}
@@ -81,6 +82,7 @@ def entry_of(tree: JsonObject) -> Entry:
         text_at(tree, "file"),
         bool_at(tree, "pruneDisabled"),
         int_at(tree, "pruneBase"),
+        bool_at(tree, "ignored"),
     )
 
 

@@ -7,7 +7,9 @@ deleted (R03, R07, gitops.md, section 6.2).
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
+from contextlib import suppress
 from dataclasses import replace
+from posixpath import basename
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.errors import GitopsError
@@ -145,12 +147,34 @@ class Listing:
         Raises:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
         """
+        return await self._listed_by(self._beside(sync), discovery)
+
+    async def listed_afar(self, sync: Sync, *, discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
+        """The same of Syncs with another kubeconfig.  It may lead to the same cluster, and their mark on an object shows that it does.
+
+        Raises:
+            GitopsError: as `listed_by_others`.
+        """
+        afar = [other for other in list(self._syncs()) if _cluster_of(other) != _cluster_of(sync)]
+        return await self._listed_by(afar, discovery)
+
+    async def _listed_by(self, others: Iterable[Sync], discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
         found: dict[ObjectId, set[OwnerId]] = {}
-        for other in self._beside(sync):
+        for other in others:
             if not other.metadata.deletion_timestamp:
                 for item in await self._lists(other, discovery):
                     found.setdefault(item, set()).add(self.owner_of(other))
         return found
+
+    async def perhaps_moved(self, sync: Sync, *, going: Iterable[Entry], discovery: Discovery) -> frozenset[ObjectId]:
+        """Those of `going` whose file has a namesake that another Sync of the source cannot read: a move with a slip in it (R03)."""
+        revision, names = self.revision_of(sync), set[str]()
+        for other in self._beside(sync):
+            if revision is not None and self.revision_of(other) is revision:
+                with suppress(GitopsError):
+                    state = await self.state_of(other, revision=revision, discovery=discovery)
+                    names.update(map(basename, state.broken_files))
+        return frozenset(entry.id for entry in going if basename(entry.file) in names)
 
     async def recorded_by_others(self, sync: Sync, *, going: Iterable[Entry]) -> frozenset[ObjectId]:
         """What other Syncs of the same cluster still have, declared or not: they keep it, or their guards do.
@@ -165,8 +189,8 @@ class Listing:
         return frozenset().union(*[await self._recorded(other) for other in self._beside(sync)])
 
     def has_neighbours(self, sync: Sync) -> bool:
-        """Whether another Sync goes to the same cluster."""
-        return bool(self._beside(sync))
+        """Whether there is another Sync."""
+        return any(other.metadata.uid != sync.metadata.uid for other in self._syncs())
 
     def _beside(self, sync: Sync) -> list[Sync]:
         others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)

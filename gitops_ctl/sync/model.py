@@ -208,6 +208,7 @@ class Entry:
     Attributes:
         keep: its newest document said that the object is never pruned.
         prune_base: entries that the inventory had when the document went; zero unless the inventory has grown since.
+        ignored: its newest document was in mode `Ignore` or in an ignored file, so that it outlives the Sync.
     """
 
     id: ObjectId
@@ -218,6 +219,7 @@ class Entry:
     file: str = ""
     keep: bool = False
     prune_base: int = 0
+    ignored: bool = False
 
     @property
     def gvk(self) -> GroupVersionKind:

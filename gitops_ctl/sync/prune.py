@@ -128,6 +128,16 @@ def ignored_entries(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> t
     return tuple(sorted(item for item, found in state.objects.items() if found.mode is Mode.IGNORE and item in entries))
 
 
+def marked_ignored(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
+    """Entries that have to say anew whether Git leaves their object alone; while its document has an error, the last word holds."""
+    alone = {*hidden_entries(state, entries), *ignored_entries(state, entries)}
+    marked = {item: replace(entries[item], ignored=True) for item in alone if not entries[item].ignored}
+    no_more = (
+        entry for entry in entries.values() if entry.ignored and entry.id not in alone and entry.id in state.objects
+    )
+    return marked | {entry.id: replace(entry, ignored=False) for entry in no_more}
+
+
 def survivors(found: Iterable[Entry], *, facts: PruneFacts) -> Survivors:
     """Sort entries that nothing in Git stands behind."""
     doomed: list[Deletion] = []

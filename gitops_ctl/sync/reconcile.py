@@ -25,7 +25,15 @@ from gitops_ctl.sync.earlier import Earlier
 from gitops_ctl.sync.listing import made_from_of
 from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, OwnerId, Seen, Unseen
 from gitops_ctl.sync.plan import Drift, Facts, Plan, decide, plan
-from gitops_ctl.sync.prune import PruneSpec, candidates, declared_beside, hidden_entries, ignored_entries, waiting_for
+from gitops_ctl.sync.prune import (
+    PruneSpec,
+    candidates,
+    declared_beside,
+    hidden_entries,
+    ignored_entries,
+    marked_ignored,
+    waiting_for,
+)
 from gitops_ctl.sync.recovery import load_record, write_again_if_gone
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
 from gitops_ctl.sync.remove import Remover
@@ -123,6 +131,7 @@ class _Work:
     state: DesiredState
     earlier: Earlier
     others: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
+    afar: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
     fights: dict[ObjectId, str] = field(default_factory=dict)
     postponed: list[Drift] = field(default_factory=list)
     unsure: tuple[Desired, ...] = ()
@@ -151,7 +160,10 @@ class _Work:
         return look_at_doomed(self.cluster, self.memory, entry, discovery=self.discovery)
 
     def lists(self, owner: OwnerId, item: ObjectId) -> bool:
-        return owner.cluster != self.world.cluster_uid or owner in self.others.get(item, set())
+        return owner.cluster != self.world.cluster_uid or owner in {
+            *self.others.get(item, ()),
+            *self.afar.get(item, ()),
+        }
 
     @property
     def remover(self) -> Remover:
@@ -239,6 +251,7 @@ async def _begin(world: World, found: Found) -> _Work:
     await _read_by_name(job)
     if world.listing.has_neighbours(sync) and _has_strangers(job):
         job.others = await world.listing.listed_by_others(sync, discovery=job.discovery)
+        job.afar = await world.listing.listed_afar(sync, discovery=job.discovery)
     return job
 
 
@@ -339,6 +352,7 @@ async def _note_moves(run: Pass) -> None:
         if (entry := run.entries.get(item)) is not None
         and (entry.file != desired.file or entry.prune_base or entry.keep != desired.keep)
     }
+    moved |= marked_ignored(run.state, run.entries | moved)
     if moved:
         run.entries.update(moved)
         await run.save()
@@ -357,11 +371,12 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
         consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
         spec = sync.spec.prune
         recorded = await job.world.listing.recorded_by_others(sync, going=found)
+        moved = await job.world.listing.perhaps_moved(sync, going=found, discovery=job.discovery)
         removal = Removal(
             owner=job.world.listing.owner_of(sync),
             remover=job.remover,
             see=job.see_doomed,
-            listed_elsewhere=lambda item: bool(job.others.get(item)),
+            listed_elsewhere=lambda item: item in moved or bool(job.others.get(item)),
             spec=PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
             own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
             live_uids=frozenset(run.entries[item].uid for item in state.objects if item in run.entries) - {""},

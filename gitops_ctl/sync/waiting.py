@@ -18,7 +18,7 @@ from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.sync.converge import Pass
 from gitops_ctl.sync.health import health_of
 from gitops_ctl.sync.healthchecks import Check, Checks, compile_checks
-from gitops_ctl.sync.model import Health, HealthStatus, Mode, Unseen
+from gitops_ctl.sync.model import UNSEEN, Health, HealthStatus, Mode, Unseen, View
 
 POLL_S: Final = 2.0
 """How often an object that no informer shows is read while it is waited for."""
@@ -50,6 +50,7 @@ async def judge_health(run: Pass, sync: Sync, *, made_from: tuple[object, ...]) 
     memory = run.memory
     if memory.wait_key != made_from:
         memory.wait_key, memory.wait_since_s = made_from, run.now_s
+        memory.judged.clear()
     now_s = run.target.clock.wall().timestamp()
     for item in _asked_for(run, sync, checks):
         health = await _health(run, item, checks.of(item), result)
@@ -85,6 +86,9 @@ def _limit(result: Waiting, *, left_s: float) -> None:
 async def _health(run: Pass, item: ObjectId, check: Check | None, result: Waiting) -> Health:
     desired = run.state.objects.get(item)
     seen = run.see(item, desired.gvk) if desired is not None else None
+    if desired is not None and isinstance(seen, View) and seen.owner != desired.owner.mark(item):
+        # The informer sees with the manager's rights; what is not this unit's is read with those of its account.
+        seen = UNSEEN
     has_expressions = check is not None and check.current is not None
     if desired is not None and not has_expressions and not isinstance(seen, Unseen):
         return seen.health if seen is not None else Health(HealthStatus.NOT_FOUND, "is not there")

@@ -111,6 +111,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         appliedDigest=DIGEST,
         pruneDisabled=True,
         pruneBase=40,
+        ignored=True,
         file="a.yaml",
         line=1,
     )

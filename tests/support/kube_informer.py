@@ -68,12 +68,16 @@ class Watching:
 
 @asynccontextmanager
 async def watching(
-    server: KubeServer, *, timing: Timing = FAST, clock: JumpingClock | None = None
+    server: KubeServer,
+    *,
+    timing: Timing = FAST,
+    clock: JumpingClock | None = None,
+    trim: Callable[[Any], str] = lambda tree: text_at(tree, "data", "value"),
 ) -> AsyncIterator[Watching]:
     """An informer of all ConfigMaps against `server`, running until the block ends."""
     used = clock or JumpingClock()
     async with KubeClient(server.config(), component="test", clock=used, draw=lambda: 0.0) as client:
-        informer = Informer(client, CONFIG_MAPS, trim=lambda tree: text_at(tree, "data", "value"), timing=timing)
+        informer = Informer(client, CONFIG_MAPS, trim=trim, timing=timing)
         found = Watching(informer, client, used)
         task = asyncio.create_task(informer.run())
         try:

@@ -92,10 +92,11 @@ async def _install_crds(client: KubeClient, but: frozenset[str]) -> None:
             await client.apply(path, tree, manager="tests", force=True)
     for tree in trees:
         path = f"/apis/{tree['spec']['group']}/v1alpha1/{tree['spec']['names']['plural']}"
-        await until(lambda path=path: _is_served(client, path), what=path)
+        await until(lambda path=path: is_served(client, path), what=path)
 
 
-async def _is_served(client: KubeClient, path: str) -> bool:
+async def is_served(client: KubeClient, path: str) -> bool:
+    """Whether the collection at that path can be listed."""
     try:
         await client.get(f"{path}?limit=1")
     except NotFound:

@@ -258,3 +258,16 @@ async def test_a_handler_that_raises_stops_nothing_and_its_key_is_rescued(
     assert rescued == ["a", "b"]
     assert found.informer.counts["handler_errors"] == 2
     assert found.informer.health.state is State.STOPPED
+
+
+async def test_an_object_that_cannot_be_taken_hides_its_kind_until_it_is_mended(
+    server: KubeServer, hold: asyncio.Event
+) -> None:
+    lists = [a_list(an_object("a")), a_list(an_object("a", version="12", value="mended"), version="12")]
+    server.on("GET", PATH, *(reply(200, one) for one in lists))
+    server.on(WATCH, PATH, stream(event("MODIFIED", an_object("a", version="11", value="odd"))), stream(hold=hold))
+    usable_when_lost: list[bool] = []
+    async with watching(server, trim=lambda tree: {"": "", "mended": "mended"}[tree["data"]["value"]]) as found:
+        found.informer.on_lost = lambda: usable_when_lost.append(found.informer.usable)
+        await until(lambda: ("modified", "a") in found.changes and found.informer.usable)
+    assert usable_when_lost == [False]

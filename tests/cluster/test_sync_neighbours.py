@@ -1,0 +1,150 @@
+"""What one Sync, or one odd object, cannot do to the objects of another Sync (gitops.md, sections 6, 9.1 and 23.2)."""
+
+import base64
+import http.client
+import json
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+from tests.support.cluster import ControlPlaneHandle
+from tests.support.sync_cluster import Bench, document, is_served, sync_site, until
+
+__all__ = ["sync_site"]
+
+pytestmark = pytest.mark.cluster
+
+
+async def both_ready(site: Bench, **spec: Any) -> None:
+    for name in "ab":
+        await site.sync(name, path=name, prune={"enabled": True}, **spec)
+        await site.until_ready(name)
+
+
+async def defined(site: Bench, kind: str, *, scope: str) -> str:
+    """A kind of this test alone that takes any members; its group and version."""
+    group, plural = f"{site.namespace[-6:]}.example.net", f"{kind.lower()}s"
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    version = {"name": "v1", "served": True, "storage": True, "schema": schema}
+    spec = {"group": group, "scope": scope, "names": {"plural": plural, "kind": kind}, "versions": [version]}
+    tree: Any = {"metadata": {"name": f"{plural}.{group}"}, "spec": spec}
+    await site.admin.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", tree)
+    await until(lambda: is_served(site.admin, f"/apis/{group}/v1/{plural}"), what="the kind is served")
+    return f"{group}/v1"
+
+
+async def test_R03_a_file_that_moves_with_a_slip_in_it_is_not_pruned_and_delays_no_other_prune(site: Bench) -> None:
+    site.push({f"{name[0]}/{name}.yaml": site.config_map(name) for name in ("a-moves", "a-goes", "a-stays", "b-stays")})
+    await both_ready(site)
+    uid = (await site.get("configmaps", "a-moves"))["metadata"]["uid"]
+    broken = site.config_map("a-moves") + "  bad: [\n"
+    site.push({"b/a-moves.yaml": broken}, delete=["a/a-moves.yaml", "a/a-goes.yaml"])
+    await site.until_ready("a")
+    assert await site.get("configmaps", "a-goes") is None
+    site.push({"b/a-moves.yaml": site.config_map("a-moves")})
+    await site.until_ready("b")
+    assert (await site.get("configmaps", "a-moves"))["metadata"]["uid"] == uid
+
+
+async def test_R07_a_namespace_on_a_cluster_scoped_custom_resource_makes_no_second_object_of_it(site: Bench) -> None:
+    api = await defined(site, "Zone", scope="Cluster")
+
+    def zone(value: str, **more: str) -> str:
+        return document(
+            {"apiVersion": api, "kind": "Zone", "metadata": {"name": "north", **more}, "spec": {"by": value}}
+        )
+
+    site.push({"a/zone.yaml": zone("a"), "b/map.yaml": site.config_map("map")})
+    await both_ready(site)
+    before = await site.get("zones", "north", group=api, namespace="")
+    site.push({"b/zone.yaml": zone("b", namespace=site.namespace)})
+    assert "Zone is cluster-scoped" in (await site.until_reason("ObjectsHeld", name="b"))["message"]
+    site.push(delete=["b/zone.yaml"])
+    await site.until_ready("b")
+    assert await site.get("zones", "north", group=api, namespace="") == before
+
+
+def self_contained(kubeconfig: Path) -> str:
+    tree = yaml.safe_load(kubeconfig.read_text())
+    for part in (tree["clusters"][0]["cluster"], tree["users"][0]["user"]):
+        for name in part.keys() & {"certificate-authority", "client-certificate", "client-key"}:
+            part[f"{name}-data"] = base64.b64encode(Path(part.pop(name)).read_bytes()).decode()
+    return yaml.safe_dump(tree)
+
+
+async def test_two_kubeconfigs_of_one_cluster_take_nothing_from_each_other(
+    site: Bench, control_plane: ControlPlaneHandle
+) -> None:
+    site.push({"a/x.yaml": site.config_map("x", "of a"), "b/other.yaml": site.config_map("other")})
+    for name in "ab":
+        data = {"value": self_contained(control_plane.kubeconfig)}
+        await site.admin.create(site.path("secrets"), {"metadata": {"name": name}, "stringData": data})
+        await site.sync(name, path=name, kubeConfigSecretRef={"name": name, "key": "value"})
+        await site.until_ready(name)
+    site.push({"b/x.yaml": site.config_map("x", "of b")})
+    await site.until_held("OwnedElsewhere", name="b")
+    assert (await site.get("configmaps", "x"))["data"] == {"key": "of a"}
+
+
+async def test_an_account_without_rights_learns_nothing_from_the_managers_cache(site: Bench) -> None:
+    metadata = {"name": "data", "namespace": site.namespace}
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
+    claim = {"apiVersion": "v1", "kind": "PersistentVolumeClaim", "metadata": metadata, "spec": spec}
+    ignored = {**claim, "metadata": {**metadata, "annotations": {"gitops-ctl.dev/apply": "Ignore"}}}
+    waits = site.config_map("waits", depends_on=f"PersistentVolumeClaim/{site.namespace}/data")
+    site.push({"a/claim.yaml": document(claim), "b/claim.yaml": document(ignored)})
+    await site.sync("a", path="a")
+    await site.until_ready("a")
+    stalled: Any = {"status": {"conditions": [{"type": "Stalled", "status": "True", "message": "private words"}]}}
+    await site.admin.patch_merge(f"{site.path('persistentvolumeclaims', 'data')}/status", stalled)
+    checks = [{"kind": "PersistentVolumeClaim", **metadata}]
+    await site.sync("b", path="b", serviceAccountName="nobody", healthChecks=checks)
+    assert "forbidden" in (await site.until_reason("Progressing", name="b"))["message"]
+    site.push({"b/waits.yaml": waits})
+    await site.until_held("DependencyNotReady", name="b")
+    assert "private words" not in json.dumps(await site.status("b"))
+
+
+async def test_a_place_before_the_start_of_a_list_in_managed_fields_ends_no_watch(site: Bench) -> None:
+    site.push({"a/odd.yaml": site.config_map("odd"), "b/plain.yaml": site.config_map("plain")})
+    await both_ready(site)
+    path = site.path("configmaps", "odd")
+    entries = (await site.get("configmaps", "odd"))["metadata"]["managedFields"]
+    entries[0]["fieldsV1"]["f:metadata"]["f:finalizers"] = {"i:-5": {}}
+    await site.admin.patch_merge(path, {"metadata": {"finalizers": ["example.net/stay"]}}, manager="other")
+    await site.admin.patch_json(
+        path, [{"op": "replace", "path": "/metadata/managedFields", "value": entries}], manager="other"
+    )
+    await site.admin.delete(site.path("configmaps", "plain"))
+    await until(lambda: site.get("configmaps", "plain"), what="the object of the other Sync is repaired")
+    await site.admin.patch_merge(path, {"metadata": {"finalizers": None}})
+
+
+async def test_a_kind_whose_list_cannot_be_read_is_named_and_read_by_name(
+    site: Bench, control_plane: ControlPlaneHandle
+) -> None:
+    api = await defined(site, "Well", scope="Namespaced")
+    wells = {
+        name: {"apiVersion": api, "kind": "Well", "metadata": {"name": name, "namespace": site.namespace}}
+        for name in "ab"
+    }
+    site.push({f"{name}/well.yaml": document(tree) for name, tree in wells.items()})
+    await both_ready(site)
+
+    # As text, and its answer unread: the depth is beyond the JSON of the tests too.
+    deep = '{"status":{"down":' + "[" * 5000 + "]" * 5000 + "}}"
+    server = http.client.HTTPSConnection(control_plane.url.removeprefix("https://"), context=control_plane.ssl_context)
+    server.request("PATCH", site.path("wells", "a", group=api), deep, {"Content-Type": "application/merge-patch+json"})
+    assert server.getresponse().status == 200
+    server.close()
+
+    async def is_named() -> bool:
+        await site.request(name="b")
+        return "the list cannot be read" in (await site.condition("b"))["message"]
+
+    await until(is_named, what="the kind is named as not watched")
+    await site.admin.delete(site.path("wells", "b", group=api))
+    await site.request(name="b")
+    await until(lambda: site.get("wells", "b", group=api), what="the object is repaired")
