@@ -24,7 +24,10 @@ from gitops_ctl.documents.shape import Flaw, Shaped, is_list, shape
 from gitops_ctl.documents.yamltree import Finding, Tree, TreeLimits, read_tree
 
 _MARK: Final = re.compile(rb"^(?:---|\.\.\.)(?=\s|\Z)", re.MULTILINE)
-_BLANK: Final = re.compile(rb"(?:\s|#[^\n]*|---|\.\.\.)*\Z")
+# A comment runs to the end of its line and no less: with a choice, a banner of # takes exponential time.
+_BLANK: Final = re.compile(rb"(?:\s|#[^\r\n]*(?![^\r\n])|---|\.\.\.)*\Z")
+_RARE_BREAK: Final = re.compile("\x85|\u2028|\u2029".encode())
+"""The parser ends a comment at these too."""
 _DIRECTIVE: Final = re.compile(rb"^%", re.MULTILINE)
 _BOM: Final = b"\xef\xbb\xbf"
 _LFS: Final = b"version https://git-lfs.github.com/spec/"
@@ -213,7 +216,7 @@ class _Reading:
         self._objects = 0
 
     def read(self, part: _Part) -> None:
-        if _BLANK.match(part.text):
+        if _BLANK.match(part.text) and not _RARE_BREAK.search(part.text):
             return
         text = part.text
         if text.startswith(b"..."):

@@ -119,6 +119,8 @@ def read_nodes(text: str, *, above: int = 0, quickly: bool = False) -> tuple[Nod
             roots = _Builder(parser, above=above, most=sys.maxsize if quickly else MOST_EDITED).documents()
     except yaml.YAMLError as error:
         raise _not_yaml(error, text=text, above=above) from None
+    except UnicodeDecodeError:
+        raise SpliceRefused("NotYaml", "not YAML: the escapes of a tag are no UTF-8") from None
     for root in roots:
         _require_plain_keys(root, above=above)
     return roots

@@ -146,6 +146,8 @@ def compose(text: bytes, *, limits: TreeLimits) -> yaml.Node | None:
     try:
         node: yaml.Node | None = composer.get_single_node()
         return node
+    except UnicodeDecodeError:
+        raise yaml.MarkedYAMLError(problem="the escapes of a tag are no UTF-8") from None
     finally:
         composer.dispose()
 

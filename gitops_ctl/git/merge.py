@@ -73,8 +73,25 @@ class Three:
         return all(side is not None and side[0] in _REGULAR for side in (self.base, self.ours, self.theirs))
 
 
+@dataclass(frozen=True, slots=True)
+class Blend:
+    """A file that both sides changed and whose lines merged without a conflict."""
+
+    path: str
+    base: TreeEntry
+    ours: TreeEntry
+    theirs: TreeEntry
+    result: TreeEntry
+
+
 def replay_merge(
-    store: ObjectStore, ours: str, theirs: str, *, actual_tree: str, texts: dict[str, bytes] | None = None
+    store: ObjectStore,
+    ours: str,
+    theirs: str,
+    *,
+    actual_tree: str,
+    texts: dict[str, bytes] | None = None,
+    blends: list[Blend] | None = None,
 ) -> tuple[PathChange, ...]:
     """Differences between the merge as replayed and the tree that the merge commit has, sorted by path; empty when clean.
 
@@ -86,7 +103,8 @@ def replay_merge(
         ours: first parent.
         theirs: second parent.
         actual_tree: tree of the merge commit.
-        texts: takes what the replay has merged by content and a change names as `old`, by blob id: no store has it.
+        texts: takes what the replay has merged by content, by blob id: a store has it only if the merge commit agrees.
+        blends: takes the files that were merged by content.
 
     Raises:
         NotFound: HISTORY_UNAVAILABLE.
@@ -95,13 +113,15 @@ def replay_merge(
     replay = _Replay(store)
     base = replay.base_tree((ours,), (theirs,), 0)
     sides = (store.links(ours).tree, store.links(theirs).tree)
+    replay.blends.clear()  # those of merge bases are in no tree
     merged = replay.merge(base, *sides)
     changes = set(tree_changes(replay, merged, actual_tree))
     for path in replay.unresolved:
         changes |= replay.own_choice(path, sides=sides, actual=actual_tree)
     if texts is not None:
-        wanted = {change.old.id for change in changes if change.old is not None}
-        texts.update({blob: text for blob, text in replay.texts.items() if blob in wanted})
+        texts.update(replay.texts)
+    if blends is not None:
+        blends += replay.blends
     return tuple(sorted(changes, key=lambda change: (change.path, change.old.id if change.old else "")))
 
 
@@ -111,6 +131,7 @@ class _Replay:
     def __init__(self, store: ObjectStore) -> None:
         self.unresolved: set[str] = set()
         self.texts: dict[str, bytes] = {}
+        self.blends: list[Blend] = []
         self._kept = 0
         self._bases = 0
         self._store = store
@@ -203,7 +224,7 @@ class _Replay:
         )
         try:
             result = self._store.repository.merge_file_from_index(base, ours, theirs)
-        except UnicodeDecodeError:
+        except (UnicodeDecodeError, RuntimeError):  # the second for a result without any text
             return None
         if not result.automergeable:
             return None
@@ -212,7 +233,10 @@ class _Replay:
         self._kept += len(text)
         if self._kept <= MAX_KEPT_BYTES:
             self.texts[merged] = text
-        return b"%o" % result.mode, bytes.fromhex(merged)
+        made = b"%o" % result.mode, bytes.fromhex(merged)
+        name = path.rpartition("/")[2]
+        self.blends.append(Blend(path, *(TreeEntry(name, int(mode, 8), oid.hex()) for mode, oid in (*sides, made))))
+        return made
 
     def _is_mergeable(self, blob_id: str) -> bool:
         # Content merged for a base exists in no repository.  pygit2 cuts a merged text at its first NUL byte.

@@ -147,6 +147,9 @@ class _Reading:
             rule, what = ("1", "cannot be read as YAML") if self._root is None else ("5", "goes on after the document")
             self._add(rule, what, _error_place(error))
             return None
+        except UnicodeDecodeError:  # in the escapes of a tag
+            self._add("1", "cannot be read as YAML", Place())
+            return None
         except _TooDeepError:
             self._add("1", "is nested too deep for a snapshot", Place())
             return None

@@ -46,10 +46,14 @@ class Introducers:
         self._policies = policies
 
     def of_file(self, path: str, *, commit: str) -> str | None:
-        """The commit that gave the file the content that it has in the tree of `commit`."""
+        """The commit that gave the file the documents that it has in the tree of `commit`; a comment or a mode introduces nothing."""
+
+        def documents_at(commit: str) -> list[bytes]:
+            entry = entry_at(self._store, self._tree(commit), path)
+            return [canonical_json(document.tree) for document in self._documents.of(path, entry)]
 
         def follows(child: str, parent: str) -> bool:
-            return entry_at(self._store, self._tree(child), path) == entry_at(self._store, self._tree(parent), path)
+            return documents_at(child) == documents_at(parent)
 
         return self._walk(commit, follows)
 

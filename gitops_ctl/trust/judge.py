@@ -11,11 +11,12 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
-from gitops_ctl.git.merge import replay_merge
+from gitops_ctl.git.merge import Blend, replay_merge
 from gitops_ctl.git.objects import RawCommit
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import PathChange, entry_at, tree_changes
 from gitops_ctl.trust.authority import Authors, View, authorise, authorise_merge
+from gitops_ctl.trust.blends import is_explained
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.changes import BlobDocuments, Change, changes_of
 from gitops_ctl.trust.consent import Introduction, Moment, consenting
@@ -252,9 +253,16 @@ class Judge:
         if len(raw.parents) == 1:
             return tuple(tree_changes(self._store, first, raw.tree))
         texts: dict[str, bytes] = {}
-        replayed = replay_merge(self._store, *raw.parents, actual_tree=raw.tree, texts=texts)
+        blends: list[Blend] = []
+        replayed = replay_merge(self._store, *raw.parents, actual_tree=raw.tree, texts=texts, blends=blends)
         self._documents.lend(texts)
         found = [each for change in replayed for each in self._with_readable_old(change, raw=raw, texts=texts)]
+        for blend in blends:
+            if not self._is_explained(blend, texts=texts):
+                # As a conflict: whatever the merge holds there is its own change, of both parents.
+                chosen = entry_at(self._store, raw.tree, blend.path)
+                found = [change for change in found if change.path != blend.path]
+                found += [PathChange(blend.path, side, chosen) for side in (blend.ours, blend.theirs) if side != chosen]
         path = self.scope.policy_path
         held = entry_at(self._store, raw.tree, path)
         sides = [entry_at(self._store, self._store.links(parent).tree, path) for parent in raw.parents]
@@ -262,6 +270,14 @@ class Judge:
             # A policy that is neither parent's was read by nobody, however cleanly its text merged (A4).
             found.append(PathChange(path, sides[0], held))
         return tuple(sorted(found, key=lambda change: change.path))
+
+    def _is_explained(self, blend: Blend, *, texts: Collection[str]) -> bool:
+        if blend.result.id not in texts and not self._store.contains(blend.result.id):
+            return False
+        base, ours, theirs, result = (
+            self._documents.of(blend.path, entry) for entry in (blend.base, blend.ours, blend.theirs, blend.result)
+        )
+        return is_explained(result, base=base, ours=ours, theirs=theirs)
 
     def _with_readable_old(
         self, change: PathChange, *, raw: RawCommit, texts: Collection[str]

@@ -355,3 +355,27 @@ SHAPES = {
 def test_the_work_is_linear_in_the_size_of_the_file(shape):
     small, large = (SHAPES[shape](size).encode() for size in (100, 400))
     assert calls_of(lambda: load(large, file="a.yaml")) < 4.6 * calls_of(lambda: load(small, file="a.yaml")) + 1_000
+
+
+ONE_MAP = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n"
+
+
+@pytest.mark.parametrize(
+    "comments",
+    ["#" * 5000 + "\n", "# licence \r\n" * 500, "# - --- ... #" * 500 + "\n"],
+    ids=["banner", "CRLF", "marks"],
+)
+def test_comments_before_a_document_take_no_time_of_their_own(comments: str) -> None:
+    assert len(load((comments + ONE_MAP).encode(), file="a.yaml").documents) == 1
+
+
+@pytest.mark.parametrize("end", ["\r", "\x85", "\u2028"], ids=["CR", "NEL", "LS"])
+def test_a_comment_ends_at_every_line_break_of_yaml(end: str) -> None:
+    loaded = load(f"# words\n{ONE_MAP}".replace("\n", end).encode(), file="a.yaml")
+    assert (len(loaded.documents), loaded.problems) == (1, ())
+
+
+@pytest.mark.parametrize("tag", ["!%C0%80", "!%ED%A0%80"])
+def test_a_tag_whose_escapes_are_no_utf_8_is_a_problem_of_its_file(tag: str) -> None:
+    (problem,) = load(f"a: {tag} x\n".encode(), file="a.yaml").problems
+    assert (problem.file, "no UTF-8" in problem.message) == ("a.yaml", True)

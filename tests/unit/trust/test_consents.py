@@ -209,3 +209,23 @@ def test_a_consent_that_was_spent_on_main_is_spent_on_a_branch_that_began_before
     refused = story.judge().refused
     assert refused is not None
     assert (refused.commit, refused.path, refused.reason) == (again, A, "PathNotAuthorised")
+
+
+def test_a_comment_on_a_consent_does_not_make_its_writer_the_giver(story: Story, team: Team) -> None:
+    story.repo.commit({f"{FOLDER}/1.yaml": consent(WANTED)}, signer=team["ann"])
+    story.repo.commit({f"{FOLDER}/1.yaml": f"# seen\n{consent(WANTED)}"}, signer=team["bob"])
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert story.judge().verdict == "PathNotAuthorised"
+
+
+def test_a_merge_of_comments_on_a_consent_does_not_make_the_merger_its_giver(story: Story, team: Team) -> None:
+    repo, file = story.repo, f"{FOLDER}/1.yaml"
+    repo.commit({file: consent(WANTED)}, signer=team["bob"])
+    repo.branch("side")
+    repo.commit({file: f"# above\n{consent(WANTED)}"}, signer=team["bob"])
+    repo.switch("main")
+    repo.commit({file: f"{consent(WANTED)}# below\n"}, signer=team["bob"])
+    merge = repo.merge("side", signer=team["ann"])
+    repo.commit({A: WANTED}, signer=team["bob"])
+    verdict = story.judge()
+    assert (verdict.verdict, verdict.accepted) == ("PathNotAuthorised", merge)
