@@ -28,6 +28,8 @@ _EDDSA_CURVE = bytes.fromhex("2b06010401da470f01")
 _ECDSA_CURVES = tuple(bytes.fromhex(oid) for oid in ("2a8648ce3d030107", "2b81040022", "2b81040023"))
 _SIGNATURE_PACKET = 2
 _BINARY = 0
+_UNKNOWN_COMPONENT = b"\xce\x11\x7fend of the valid"
+"""A sub-key packet of version 127."""
 _ABOUT_SUBKEYS = (SignatureType.SubkeyBinding, SignatureType.SubkeyRevocation)
 
 
@@ -103,8 +105,7 @@ def _loaded(certificate: Any, packets: Sequence[Any], *, fingerprint: str, trust
         raise CertificateRefused("it holds a secret key; export the public certificate")
     if certificate.fingerprint.lower() != fingerprint.lower():
         raise CertificateRefused(f"its fingerprint is {certificate.fingerprint.upper()}")
-    # As the library has understood it: each key once, and each signature behind the key that it is about.
-    understood = list(PacketPile.from_bytes(bytes(certificate)))
+    understood = _understood(certificate)
     keys = _key_packets(understood)
     signing = [keys[0], *(key for key in keys[1:] if key.may_sign)]
     for key in signing:
@@ -118,6 +119,17 @@ def _loaded(certificate: Any, packets: Sequence[Any], *, fingerprint: str, trust
         subkeys={key.fingerprint: (key.expires, key.revoked) for key in signing[1:]},
         certified=_certified(understood, signing),
     )
+
+
+def _understood(certificate: Any) -> list[Any]:
+    """Each key once, each signature behind the key that it is about, and no self-signature that is false.
+
+    The library does not tell which ones it has verified, but it writes the others last, behind components that it does not know.
+    """
+    parts = bytes(pysequoia.Cert.from_bytes(bytes(certificate) + _UNKNOWN_COMPONENT)).split(_UNKNOWN_COMPONENT)
+    if len(parts) != 2 or _UNKNOWN_COMPONENT in bytes(certificate):
+        raise CertificateRefused("it holds packets that are not known")
+    return list(PacketPile.from_bytes(parts[0]))
 
 
 def _certified(packets: Sequence[Any], signing: Sequence[_KeyPacket]) -> dict[str, datetime]:

@@ -247,10 +247,33 @@ def test_the_revocation_of_a_sub_key_counts_however_the_packets_are_ordered(gpg_
     assert verdict_on(PAYLOAD, signature, ring_with(key, packets), at=now()) == "RevokedSigner"
 
 
-def test_the_binding_of_another_key_does_not_extend_an_expired_sub_key(gpg_home: GpgHome) -> None:
-    key = GpgKey.generate(gpg_home, name="lapsed", created="20250101T000000!", signing_subkey=True)
+def false_binding(issuer: str) -> bytes:
+    """A packet that says that a sub-key signs and never expires, with nonsense as its signature."""
+    created = b"\x05\x02" + int(datetime(2025, 4, 1, tzinfo=UTC).timestamp()).to_bytes(4)
+    hashed = created + b"\x02\x1b\x02" + (b"\x16\x21\x04" + bytes.fromhex(issuer) if issuer else b"")
+    body = bytes([4, 0x18, 22, 8]) + len(hashed).to_bytes(2) + hashed + b"\0\0ab" + (b"\x01\x00" + b"\x81" * 32) * 2
+    return bytes([0xC2, len(body)]) + body
+
+
+@pytest.mark.parametrize("binding", ["borrowed", "false", "nameless"])
+def test_a_binding_that_its_primary_key_did_not_make_extends_no_sub_key(gpg_home: GpgHome, binding: str) -> None:
+    key = GpgKey.generate(gpg_home, name=f"lapsed-{binding}", created="20250101T000000!", signing_subkey=True)
     gpg_home.run("--quick-set-expire", key.fingerprint, "60d", "*", moment="20250102T000000!")
     signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
-    foreign = packets_of(GpgKey.generate(gpg_home, name="lender", signing_subkey=True))[-1]
+    added: object = false_binding(key.fingerprint if binding == "false" else "")
+    if binding == "borrowed":
+        added = packets_of(GpgKey.generate(gpg_home, name="lender", signing_subkey=True))[-1]
     with pytest.raises(SignatureRefused, match="expired at 2025-03-03"):
-        signer(PAYLOAD, signature, ring_with(key, [*packets_of(key), foreign]), at=now())
+        signer(PAYLOAD, signature, ring_with(key, [*packets_of(key), added]), at=now())
+
+
+def test_a_certificate_as_people_have_it_verifies(gpg_home: GpgHome) -> None:
+    """With several sub-keys and names, and certified by somebody else."""
+    key = GpgKey.generate(gpg_home, name="grown", signing_subkey=True)
+    friend = GpgKey.generate(gpg_home, name="friend")
+    for algorithm, use in (("cv25519", "encr"), ("ed25519", "auth"), ("ed25519", "sign")):
+        gpg_home.run("--quick-add-key", key.fingerprint, algorithm, use, "never")
+    gpg_home.run("--quick-add-uid", key.fingerprint, "grown <second@example.net>")
+    gpg_home.run("--local-user", friend.fingerprint, "--quick-sign-key", key.fingerprint)
+    found = signer(PAYLOAD, key.sign(PAYLOAD), ring_of(person("ann", certificate(key))), at=now())
+    assert found.fingerprints == (key.fingerprint.lower(), key.signing_key.lower())
