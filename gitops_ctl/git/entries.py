@@ -29,7 +29,7 @@ RawEntry: TypeAlias = tuple[bytes, bytes, bytes]
 
 _ENTRY: Final = rb"(100644|40000|100755|120000|160000) ([^\0/\\]+)\0([\s\S]{20})"
 _ENTRIES: Final = re.compile(_ENTRY)
-_WHOLE: Final = re.compile(rb"(?:(?:100644|40000|100755|120000|160000) [^\0/\\]+\0[\s\S]{20})*+")
+_WHOLE: Final = re.compile(rb"(?:(?:100644|40000|100755|120000|160000) [^\0/\\]+\0[\s\S]{20})*")
 _TREE: Final = b"40000"
 _RESERVED: Final = frozenset((b".", b".."))
 _DOT_GIT: Final = re.compile(r"(?i)(?:\.git|git~\d+)[ .]*(?::.*)?")
