@@ -143,10 +143,15 @@ class _Builder:
             return identity
         return ObjectId(identity.group, identity.kind, self.unit.target_namespace, identity.name)
 
+    def _on_the_server(self, identity: ObjectId) -> ObjectId:
+        """Without a namespace that its kind cannot have: what is held must be the object that another Sync would prune."""
+        is_stray = identity.namespace and self.scope(GroupVersionKind(identity.group, "", identity.kind)) is False
+        return ObjectId(identity.group, identity.kind, "", identity.name) if is_stray else identity
+
     def hold_problems(self, problems: Iterable[Problem]) -> None:
         for problem in problems:
             if problem.object is not None:
-                identity = self.located(problem.object)
+                identity = self._on_the_server(self.located(problem.object))
                 held = Held(identity, problem.code, problem.message, problem.file, problem.line)
                 self.held.setdefault(identity, held)
 
@@ -158,6 +163,7 @@ class _Builder:
             return
         fault = self._fault(identity, document)
         if fault is not None:
+            identity = self._on_the_server(identity)
             self.objects.pop(identity, None)
             self.held[identity] = Held(identity, *fault, document.file, document.line)
             self.faulty = True

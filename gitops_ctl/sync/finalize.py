@@ -108,6 +108,7 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     cluster = remover.cluster
     discovery = await cluster.mapper.all()
     others = await world.listing.listed_by_others(sync, discovery=discovery)
+    moved = await world.listing.perhaps_moved(sync, going=memory.entries.values(), discovery=discovery)
     own = await world.listing.document_of(sync, discovery=discovery)
     consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
     spec = sync.spec.prune
@@ -115,7 +116,7 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
         owner=world.listing.owner_of(sync),
         remover=remover,
         see=lambda entry: look_at_doomed(cluster, memory, entry, discovery=discovery),
-        listed_elsewhere=lambda item: bool(others.get(item)),
+        listed_elsewhere=lambda item: item in moved or bool(others.get(item)),
         spec=PruneSpec(True, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
         own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
         consent_commit=consent.commit if consent else "",

@@ -147,20 +147,8 @@ class Listing:
         Raises:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
         """
-        return await self._listed_by(self._beside(sync), discovery)
-
-    async def listed_afar(self, sync: Sync, *, discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
-        """The same of Syncs with another kubeconfig.  It may lead to the same cluster, and their mark on an object shows that it does.
-
-        Raises:
-            GitopsError: as `listed_by_others`.
-        """
-        afar = [other for other in list(self._syncs()) if _cluster_of(other) != _cluster_of(sync)]
-        return await self._listed_by(afar, discovery)
-
-    async def _listed_by(self, others: Iterable[Sync], discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
         found: dict[ObjectId, set[OwnerId]] = {}
-        for other in others:
+        for other in self._beside(sync):
             if not other.metadata.deletion_timestamp:
                 for item in await self._lists(other, discovery):
                     found.setdefault(item, set()).add(self.owner_of(other))
@@ -189,8 +177,8 @@ class Listing:
         return frozenset().union(*[await self._recorded(other) for other in self._beside(sync)])
 
     def has_neighbours(self, sync: Sync) -> bool:
-        """Whether there is another Sync."""
-        return any(other.metadata.uid != sync.metadata.uid for other in self._syncs())
+        """Whether another Sync goes to the same cluster."""
+        return bool(self._beside(sync))
 
     def _beside(self, sync: Sync) -> list[Sync]:
         others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)

@@ -131,7 +131,6 @@ class _Work:
     state: DesiredState
     earlier: Earlier
     others: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
-    afar: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
     fights: dict[ObjectId, str] = field(default_factory=dict)
     postponed: list[Drift] = field(default_factory=list)
     unsure: tuple[Desired, ...] = ()
@@ -160,10 +159,7 @@ class _Work:
         return look_at_doomed(self.cluster, self.memory, entry, discovery=self.discovery)
 
     def lists(self, owner: OwnerId, item: ObjectId) -> bool:
-        return owner.cluster != self.world.cluster_uid or owner in {
-            *self.others.get(item, ()),
-            *self.afar.get(item, ()),
-        }
+        return owner.cluster != self.world.cluster_uid or owner in self.others.get(item, set())
 
     @property
     def remover(self) -> Remover:
@@ -251,7 +247,6 @@ async def _begin(world: World, found: Found) -> _Work:
     await _read_by_name(job)
     if world.listing.has_neighbours(sync) and _has_strangers(job):
         job.others = await world.listing.listed_by_others(sync, discovery=job.discovery)
-        job.afar = await world.listing.listed_afar(sync, discovery=job.discovery)
     return job
 
 

@@ -1,13 +1,10 @@
 """What one Sync, or one odd object, cannot do to the objects of another Sync (gitops.md, sections 6, 9.1 and 23.2)."""
 
-import base64
 import http.client
 import json
-from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 
 from tests.support.cluster import ControlPlaneHandle
 from tests.support.sync_cluster import Bench, document, is_served, sync_site, until
@@ -48,6 +45,21 @@ async def test_R03_a_file_that_moves_with_a_slip_in_it_is_not_pruned_and_delays_
     assert (await site.get("configmaps", "a-moves"))["metadata"]["uid"] == uid
 
 
+async def test_R03_such_a_file_outlives_the_sync_that_it_left(site: Bench) -> None:
+    site.push({f"{name[0]}/{name}.yaml": site.config_map(name) for name in ("a-moves", "a-goes", "b-stays")})
+    await both_ready(site)
+    await site.sync("a", path="a", deletionPolicy="Delete", prune={"enabled": True, "allowEmpty": True})
+    site.push({"b/a-moves.yaml": site.config_map("a-moves") + "  bad: [\n"}, delete=["a/a-moves.yaml"])
+    await site.until_ready("a")
+    await site.admin.delete(site.sync_path("a"))
+
+    async def gone() -> bool:
+        return await site.admin.find(site.sync_path("a")) is None
+
+    await until(gone, what="the Sync is gone")
+    assert [name for name in ("a-moves", "a-goes") if await site.get("configmaps", name)] == ["a-moves"]
+
+
 async def test_R07_a_namespace_on_a_cluster_scoped_custom_resource_makes_no_second_object_of_it(site: Bench) -> None:
     api = await defined(site, "Zone", scope="Cluster")
 
@@ -65,27 +77,12 @@ async def test_R07_a_namespace_on_a_cluster_scoped_custom_resource_makes_no_seco
     await site.until_ready("b")
     assert await site.get("zones", "north", group=api, namespace="") == before
 
-
-def self_contained(kubeconfig: Path) -> str:
-    tree = yaml.safe_load(kubeconfig.read_text())
-    for part in (tree["clusters"][0]["cluster"], tree["users"][0]["user"]):
-        for name in part.keys() & {"certificate-authority", "client-certificate", "client-key"}:
-            part[f"{name}-data"] = base64.b64encode(Path(part.pop(name)).read_bytes()).decode()
-    return yaml.safe_dump(tree)
-
-
-async def test_two_kubeconfigs_of_one_cluster_take_nothing_from_each_other(
-    site: Bench, control_plane: ControlPlaneHandle
-) -> None:
-    site.push({"a/x.yaml": site.config_map("x", "of a"), "b/other.yaml": site.config_map("other")})
-    for name in "ab":
-        data = {"value": self_contained(control_plane.kubeconfig)}
-        await site.admin.create(site.path("secrets"), {"metadata": {"name": name}, "stringData": data})
-        await site.sync(name, path=name, kubeConfigSecretRef={"name": name, "key": "value"})
-        await site.until_ready(name)
-    site.push({"b/x.yaml": site.config_map("x", "of b")})
-    await site.until_held("OwnedElsewhere", name="b")
-    assert (await site.get("configmaps", "x"))["data"] == {"key": "of a"}
+    site.push(
+        {"b/zone.yaml": zone("b", namespace=site.namespace), "a/stays.yaml": site.config_map("stays")},
+        delete=["a/zone.yaml"],
+    )
+    await site.until_ready("a")
+    assert await site.get("zones", "north", group=api, namespace="") == before, "it has moved, with a slip"
 
 
 async def test_an_account_without_rights_learns_nothing_from_the_managers_cache(site: Bench) -> None:
