@@ -50,6 +50,7 @@ check: .venv/.synced
 	@$(BIN)/lint-imports
 	@$(BIN)/python -m tools.check_rooms
 	@$(BIN)/python -m gitops_ctl.api.generate --check
+	@$(BIN)/python -m tools.render_install --check
 
 # ONLY is an expression of pytest -k, such as 'rollout and no_boot'.  Simulations wait for nothing: one worker for each core.
 sim: .venv/.synced

@@ -1262,6 +1262,10 @@ spec:
                       type: integer
                       description: 'Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent`
                         is a share of.'
+                    ignored:
+                      type: boolean
+                      description: 'True: its newest document was in mode `Ignore` or in an ignored file; the object stays
+                        when the Sync is deleted.'
                     file:
                       maxLength: 4096
                       type: string
