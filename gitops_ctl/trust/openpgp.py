@@ -144,7 +144,12 @@ def _certified(packets: Sequence[Any], signing: Sequence[_KeyPacket]) -> dict[st
 
 def _is_by(signature: Any, fingerprint: str) -> bool:
     """Whether it names no other issuer."""
-    return fingerprint.lower().endswith(str(signature.issuer_fingerprint or signature.issuer_key_id or "").lower())
+    return fingerprint.lower().endswith(_issuer_of(signature))
+
+
+def _issuer_of(signature: Any) -> str:
+    """The fingerprint or key id that it names, in lower case; empty for none."""
+    return str(signature.issuer_fingerprint or signature.issuer_key_id or "").lower()
 
 
 def lookup_names(key: OpenPgpKey) -> tuple[str, ...]:
@@ -195,7 +200,7 @@ class OpenPgpVerifier:
             parsed = pysequoia.Sig.from_bytes(data)
         except Exception as error:
             raise SignatureRefused("the OpenPGP signature cannot be read") from error
-        issuer = (parsed.issuer_fingerprint or parsed.issuer_key_id or "").lower()
+        issuer = _issuer_of(parsed)
         seen = f"openpgp {issuer.upper() or 'without issuer'}"
         candidates = keys.openpgp.get(issuer) or keys.openpgp.get(issuer[-16:], ())
         if not candidates:
@@ -302,7 +307,7 @@ def _verified(payload: bytes, parsed: Any, *, candidates: Sequence[OpenPgpKey], 
 
 def _require_certified(parsed: Any, *, candidates: Sequence[OpenPgpKey], seen: str) -> None:
     """The library checks no signature that is older than all self-signatures of its key, and gpg exports only the newest one."""
-    issuer = (parsed.issuer_fingerprint or parsed.issuer_key_id or "").lower()
+    issuer = _issuer_of(parsed)
     for key in candidates:
         for name, since in key.certified.items():
             if name.endswith(issuer) and parsed.created < since and not key.revoked:
