@@ -256,7 +256,7 @@ class _Comparing:
         sorted_ = survivors(found, facts=facts)
         total = len(self._question.entries)
         limits = PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, await self._consent())
-        guarded = guard(sorted_.doomed, remaining=len(self._state.lists), total=total, spec=limits)
+        guarded = guard(sorted_.doomed, remaining=len(self._state.lists - self._state.hidden), total=total, spec=limits)
         digest = guarded.digest if sorted_.doomed else ""
         return Removals(tuple(_removed(sorted_, blocked=guarded.message)), digest, guarded.message)
 

@@ -115,16 +115,18 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
     revision = checkout_revision(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name))
     revisions = AcceptedRevisions()
     revisions.publish(revision)
+    clusters = Clusters(client, on_change=lambda _owner, _item: None)
     listing = Listing(
         revisions=revisions,
         load=CheckedLoader(reader_of(wish.directory, revision=wish.revision)),
         cluster_uid=text_at(system, "metadata", "uid"),
         syncs=lambda: syncs,
         recorded=lambda other: recorded_of(client, other, owner=listing.owner_of(other)),
+        are_in_one_cluster=clusters.are_same,
     )
     unit = Unit(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, listing.owner_of(sync))
     record = await InventoryStore(client, unit).load()
-    async with Clusters(client, on_change=lambda _owner, _item: None) as clusters:
+    async with clusters:
         cluster = await clusters.of(sync)
         account = account_of(sync) if wish.as_sync else None
         answer = await compare(Question(sync, cluster, listing, revision, record.entries, account))

@@ -8,13 +8,14 @@ cluster, which comes from a Secret and therefore may start no program and name n
 import asyncio
 import base64
 import binascii
+import hashlib
 import importlib
 import math
 import os
 import ssl
 from collections.abc import Awaitable, Callable
 from contextlib import ExitStack
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 from typing import Any, Final
@@ -76,13 +77,18 @@ class Credentials:
 
 @dataclass(frozen=True, slots=True)
 class ClusterConfig:
-    """One cluster.  `tls` is None for plain HTTP; `server_name` replaces the host name in the TLS check."""
+    """One cluster.
+
+    `tls` is None for plain HTTP; `server_name` replaces the host name in the TLS check; `authorities` is the SHA-256 of the
+    certificates that the server is checked against, empty for those of the system.
+    """
 
     host: str
     tls: ssl.SSLContext | None = None
     credentials: Credentials = field(default_factory=Credentials, repr=False)
     server_name: str | None = None
     proxy: str | None = field(default=None, repr=False)
+    authorities: str = ""
 
 
 async def load_cluster(
@@ -215,7 +221,7 @@ def _with_exec_renewal(config: ClusterConfig, plugin: JsonObject, status: JsonOb
     renewed = Credentials(
         config.credentials.authorization, read=read, period_s=lifetime, due_s=clock.boot_s() + lifetime
     )
-    return ClusterConfig(config.host, config.tls, renewed, config.server_name, config.proxy)
+    return replace(config, credentials=renewed)
 
 
 def _seconds_until(moment: str, now: datetime) -> float:
@@ -247,9 +253,9 @@ def _config_of(loaded: Any) -> ClusterConfig:
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         if loaded.cert_file:
             context.load_cert_chain(loaded.cert_file, loaded.key_file)
-    return ClusterConfig(
-        host, context, Credentials(_authorization(loaded)), loaded.tls_server_name or None, loaded.proxy or None
-    )
+    trusted = hashlib.sha256(Path(loaded.ssl_ca_cert).read_bytes().strip()).hexdigest() if loaded.ssl_ca_cert else ""
+    credentials = Credentials(_authorization(loaded))
+    return ClusterConfig(host, context, credentials, loaded.tls_server_name or None, loaded.proxy or None, trusted)
 
 
 def _authorization(loaded: Any) -> str:
@@ -274,7 +280,7 @@ async def _in_cluster(clock: Clock) -> ClusterConfig:
     credentials = Credentials(
         config.credentials.authorization, read=read, period_s=TOKEN_PERIOD_S, due_s=clock.boot_s() + TOKEN_PERIOD_S
     )
-    return ClusterConfig(config.host, config.tls, credentials)
+    return replace(config, credentials=credentials)
 
 
 def _translated(error: Exception, *, where: str) -> Exception:

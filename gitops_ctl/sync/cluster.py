@@ -42,17 +42,12 @@ class _Note:
 
 
 class LiveCluster:
-    """An async context manager; its informers end with it.
-
-    Attributes:
-        key: empty for the cluster that the manager runs in, else a name for the kubeconfig.
-    """
+    """An async context manager; its informers end with it."""
 
     def __init__(
         self,
         client: KubeClient,
         *,
-        key: str = "",
         on_change: Callable[[OwnerId, ObjectId], None],
         on_lost: Callable[[NamespacedName], None] = lambda _: None,
         timing: Timing | None = None,
@@ -62,7 +57,6 @@ class LiveCluster:
         `on_lost` hears which unit needs a kind that can be seen no longer.
         """
         self.client = client
-        self.key = key
         self.mapper = Mapper(client)
         self._on_change, self._on_lost = on_change, on_lost
         self._timing = timing

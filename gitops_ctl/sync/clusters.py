@@ -1,23 +1,24 @@
 """Which cluster a unit goes to: that of the manager, or the one of its kubeconfig Secret (gitops.md, section 23.3).
 
-A remote kubeconfig is read strictly: no exec plug-ins, no auth providers, no files.  Clusters that units share are opened
-once; a changed Secret opens a new one and closes the old.
+A remote kubeconfig is read strictly: no exec plug-ins, no auth providers, no files.  Units that share a Secret share one
+connection; it ends with the last of them, or when the kubeconfig changes.
 """
 
+import asyncio
 import base64
 import binascii
 from collections.abc import Callable
-from contextlib import AsyncExitStack
-from dataclasses import dataclass
+from contextlib import AsyncExitStack, suppress
+from dataclasses import dataclass, field
 from types import TracebackType
-from typing import Self
+from typing import NamedTuple, Self
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import text_at
-from gitops_ctl.kube.config import load_remote_cluster
+from gitops_ctl.kube.config import ClusterConfig, load_remote_cluster
 from gitops_ctl.kube.informer import Timing
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.cluster import LiveCluster
@@ -27,9 +28,23 @@ OnChange = Callable[[OwnerId, ObjectId], None]
 OnLost = Callable[[NamespacedName], None]
 
 
+class SecretKey(NamedTuple):
+    """Where a kubeconfig is kept."""
+
+    namespace: str
+    name: str
+    key: str
+
+
+def kubeconfig_of(sync: Sync) -> SecretKey | None:
+    """None for a Sync that goes to the cluster of the manager."""
+    reference = sync.spec.kube_config_secret_ref
+    return None if reference is None else SecretKey(sync.metadata.namespace, reference.name, reference.key)
+
+
 @dataclass(frozen=True, slots=True)
 class _Remote:
-    version: str
+    data: str = field(repr=False)
     cluster: LiveCluster
     stack: AsyncExitStack
 
@@ -43,7 +58,10 @@ class Clusters:
         self._client = client
         self._on_change, self._on_lost = on_change, on_lost
         self._timing = timing
-        self._remotes: dict[tuple[str, str, str], _Remote] = {}
+        self._remotes: dict[SecretKey, _Remote] = {}
+        self._used: dict[NamespacedName, SecretKey | None] = {}
+        self._servers: dict[SecretKey, tuple[str, ...] | None] = {}
+        self._opening = asyncio.Lock()
         self.local = LiveCluster(client, on_change=on_change, on_lost=on_lost, timing=timing)
 
     async def __aenter__(self) -> Self:
@@ -63,43 +81,85 @@ class Clusters:
 
         Raises:
             NotFound: the Secret or its key is missing.
-            Refused: the kubeconfig is not one that is allowed.
+            BlockedError: the kubeconfig is not one that is allowed.
             TransientError: the Secret cannot be read now.
         """
-        reference = sync.spec.kube_config_secret_ref
-        if reference is None:
-            return self.local
-        key = (sync.metadata.namespace, reference.name, reference.key)
-        path = f"/api/v1/namespaces/{sync.metadata.namespace}/secrets/{reference.name}"
-        secret = await self._client.find(path)
+        unit, secret = NamespacedName(sync.metadata.namespace, sync.metadata.name), kubeconfig_of(sync)
+        if self._used.get(unit, secret) != secret:
+            await self.forget(unit)
+        self._used[unit] = secret
         if secret is None:
-            raise NotFound(f"Secret {reference.name} does not exist", code=ErrorCode.CLUSTER_UNREACHABLE)
-        version = text_at(secret, "metadata", "resourceVersion")
-        known = self._remotes.get(key)
-        if known is not None and known.version == version:
-            return known.cluster
-        opened = await self._open("/".join(key), text_at(secret, "data", reference.key), version)
-        if known is not None:
-            await known.stack.aclose()
-        self._remotes[key] = opened
-        return opened.cluster
+            return self.local
+        data = await self._read(secret)
+        async with self._opening:
+            known = self._remotes.get(secret)
+            if known is None or known.data != data:
+                self._remotes[secret] = await self._open(secret, data)
+                if known is not None:
+                    await known.stack.aclose()
+                    # Their informers went with it: they would hear of no drift until their interval is over.
+                    for other in [other for other, used in self._used.items() if used == secret and other != unit]:
+                        self._on_lost(other)
+            return self._remotes[secret].cluster
+
+    async def are_same(self, one: Sync, other: Sync) -> bool:
+        """Whether two Syncs go to one cluster: by one Secret, or by kubeconfigs with the same address and authorities.
+
+        What a server says of itself does not count: anybody's server can say it.
+
+        Raises:
+            TransientError: a Secret cannot be read now.
+        """
+        first, second = kubeconfig_of(one), kubeconfig_of(other)
+        if first is None or second is None or first == second:
+            return first == second
+        server = await self._server(first)
+        return server is not None and server == await self._server(second)
 
     async def forget(self, key: NamespacedName) -> None:
-        """A unit is gone."""
-        for cluster in (self.local, *(remote.cluster for remote in self._remotes.values())):
-            await cluster.forget(key)
+        """A unit is gone, or goes elsewhere."""
+        if key not in self._used:
+            return
+        secret = self._used.pop(key)
+        if secret is None:
+            await self.local.forget(key)
+        elif secret not in self._used.values():
+            self._servers.pop(secret, None)
+            if (unused := self._remotes.pop(secret, None)) is not None:
+                await unused.stack.aclose()
+        elif secret in self._remotes:
+            await self._remotes[secret].cluster.forget(key)
 
-    async def _open(self, name: str, data: str, version: str) -> _Remote:
-        if not data:
-            raise NotFound(f"Secret {name} has no such key", code=ErrorCode.CLUSTER_UNREACHABLE)
+    async def _server(self, secret: SecretKey) -> tuple[str, ...] | None:
+        """Where a kubeconfig led when it was last read; the passes of its own Syncs read it again."""
+        if secret not in self._servers:
+            with suppress(NotFound, BlockedError):
+                await self._config(secret, await self._read(secret))
+        return self._servers.setdefault(secret, None)
+
+    async def _read(self, secret: SecretKey) -> str:
+        found = await self._client.find(f"/api/v1/namespaces/{secret.namespace}/secrets/{secret.name}")
+        if found is None:
+            raise NotFound(f"Secret {secret.name} does not exist", code=ErrorCode.CLUSTER_UNREACHABLE)
+        if not (data := text_at(found, "data", secret.key)):
+            raise NotFound(f"Secret {'/'.join(secret)} has no such key", code=ErrorCode.CLUSTER_UNREACHABLE)
+        return data
+
+    async def _config(self, secret: SecretKey, data: str) -> ClusterConfig:
+        name = "/".join(secret)
         try:
             config = await load_remote_cluster(base64.b64decode(data, validate=True))
         except binascii.Error:
             raise BlockedError(f"Secret {name} is not base64", code=ErrorCode.CLUSTER_UNREACHABLE) from None
         except GitopsError as error:
             raise BlockedError(error.message, code=ErrorCode.CLUSTER_UNREACHABLE, subject=name) from error
+        self._servers[secret] = (config.host, config.server_name or "", config.authorities)
+        return config
+
+    async def _open(self, secret: SecretKey, data: str) -> _Remote:
+        config = await self._config(secret, data)
         stack = AsyncExitStack()
         client = await stack.enter_async_context(KubeClient(config, component="sync", clock=self._client.clock))
-        cluster = LiveCluster(client, key=name, on_change=self._on_change, on_lost=self._on_lost, timing=self._timing)
+        cluster = LiveCluster(client, on_change=self._on_change, on_lost=self._on_lost, timing=self._timing)
         await stack.enter_async_context(cluster)
-        return _Remote(version, cluster, stack)
+        return _Remote(data, cluster, stack)

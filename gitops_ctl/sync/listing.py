@@ -18,6 +18,7 @@ from gitops_ctl.documents.collection import DocumentSet
 from gitops_ctl.documents.problem import in_reading_order
 from gitops_ctl.documents.setrules import judge_set, without_echoes
 from gitops_ctl.kube.mapper import Discovery
+from gitops_ctl.sync.clusters import kubeconfig_of
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId
 from gitops_ctl.sync.order import HOLDERS
@@ -46,12 +47,14 @@ class Listing:
         cluster_uid: str,
         syncs: Callable[[], Iterable[Sync]],
         recorded: Recorded,
+        are_in_one_cluster: Callable[[Sync, Sync], Awaitable[bool]],
     ) -> None:
         self.revisions = revisions
         self.cluster_uid = cluster_uid
         self._load = load
         self._syncs = syncs
         self._recorded = recorded
+        self._are_in_one_cluster = are_in_one_cluster
         self._states: dict[NamespacedName, tuple[tuple[object, ...], DesiredState]] = {}
         self._loading: dict[NamespacedName, asyncio.Lock] = {}
 
@@ -114,7 +117,7 @@ class Listing:
                 other.metadata.name,
                 other.spec.path,
                 other.spec.target_namespace or "",
-                _cluster_of(other) != _cluster_of(sync),
+                kubeconfig_of(other) != kubeconfig_of(sync),
             )
             for other in list(self._syncs())
             if (other.metadata.namespace, other.spec.source_ref.name) == source
@@ -148,7 +151,7 @@ class Listing:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
         """
         found: dict[ObjectId, set[OwnerId]] = {}
-        for other in self._beside(sync):
+        for other in await self._beside(sync):
             if not other.metadata.deletion_timestamp:
                 for item in await self._lists(other, discovery):
                     found.setdefault(item, set()).add(self.owner_of(other))
@@ -157,7 +160,7 @@ class Listing:
     async def perhaps_moved(self, sync: Sync, *, going: Iterable[Entry], discovery: Discovery) -> frozenset[ObjectId]:
         """Those of `going` whose file has a namesake that another Sync of the source cannot read: a move with a slip in it (R03)."""
         revision, names = self.revision_of(sync), set[str]()
-        for other in self._beside(sync):
+        for other in await self._beside(sync):
             if revision is not None and self.revision_of(other) is revision:
                 with suppress(GitopsError):
                     state = await self.state_of(other, revision=revision, discovery=discovery)
@@ -174,15 +177,15 @@ class Listing:
         """
         if all(entry.id.group_kind not in HOLDERS for entry in going):
             return frozenset()
-        return frozenset().union(*[await self._recorded(other) for other in self._beside(sync)])
+        return frozenset().union(*[await self._recorded(other) for other in await self._beside(sync)])
 
-    def has_neighbours(self, sync: Sync) -> bool:
+    async def has_neighbours(self, sync: Sync) -> bool:
         """Whether another Sync goes to the same cluster."""
-        return bool(self._beside(sync))
+        return bool(await self._beside(sync))
 
-    def _beside(self, sync: Sync) -> list[Sync]:
+    async def _beside(self, sync: Sync) -> list[Sync]:
         others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)
-        return [other for other in others if _cluster_of(other) == _cluster_of(sync)]
+        return [other for other in others if await self._are_in_one_cluster(sync, other)]
 
     async def _lists(self, sync: Sync, discovery: Discovery) -> frozenset[ObjectId]:
         revision = self.revision_of(sync)
@@ -223,12 +226,6 @@ def _judged(documents: DocumentSet, *, namespace: str) -> DocumentSet:
     if not said:
         return documents
     return replace(documents, problems=in_reading_order([*without_echoes(documents.problems, said), *said]))
-
-
-def _cluster_of(sync: Sync) -> tuple[str, str, str]:
-    """A name for the cluster that a Sync goes to; two kubeconfigs count as two clusters."""
-    reference = sync.spec.kube_config_secret_ref
-    return ("", "", "") if reference is None else (sync.metadata.namespace, reference.name, reference.key)
 
 
 def made_from_of(sync: Sync, revision: AcceptedRevision) -> tuple[object, ...]:

@@ -245,7 +245,7 @@ async def _begin(world: World, found: Found) -> _Work:
     job = _Work(world, found, cluster, await cluster.mapper.all(), state, _earlier(world, found, discovery))
     job.again_s = job.interval_s
     await _read_by_name(job)
-    if world.listing.has_neighbours(sync) and _has_strangers(job):
+    if await world.listing.has_neighbours(sync) and _has_strangers(job):
         job.others = await world.listing.listed_by_others(sync, discovery=job.discovery)
     return job
 

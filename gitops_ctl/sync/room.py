@@ -94,6 +94,7 @@ class SyncRoom:
             cluster_uid=cluster_uid,
             syncs=self.syncs.all,
             recorded=lambda sync: recorded_of(self._client, sync, owner=listing.owner_of(sync)),
+            are_in_one_cluster=self.clusters.are_same,
         )
         self._world = World(
             client=self._client,
