@@ -11,6 +11,7 @@ from datetime import datetime
 from gitops_ctl.api.trust_policy import ConsentDocument, parse_consent
 from gitops_ctl.core.clock import from_rfc3339
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.git.history import commits_between
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import TreeLimits, entry_at, walk_tree
@@ -39,14 +40,14 @@ class Moment:
 
 @dataclass(frozen=True, slots=True)
 class Introduction:
-    """The commit that gave a file its present content, and the person who stands behind it; empty for nobody."""
+    """The commit that gave a consent its present value, and the person who stands behind it; empty for nobody."""
 
     commit: str
     person: str
 
 
-IntroducerOf = Callable[[str, str], Introduction | None]
-"""(path, commit in whose tree it stands) to who introduced its present content; None when it stood in the root's tree."""
+IntroducerOf = Callable[[Document, str], Introduction | None]
+"""(consent, commit in whose tree it stands) to who gave it; None when nobody did since the root, or not in the folder of consents."""
 
 
 def consenting(
@@ -58,25 +59,27 @@ def consenting(
         NotFound: history that decides about a consent is missing.
     """
     people: set[str] = set()
-    for path, consent in _standing(store, commit=moment.first_parent, documents=documents):
+    for document, consent in _standing(store, commit=moment.first_parent, documents=documents):
         if not _is_about(consent, change=change, moment=moment):
             continue
-        introduced = introducer_of(path, moment.first_parent)
+        introduced = introducer_of(document, moment.first_parent)
         if introduced is None or _is_spent(store, change=change, since=introduced.commit, moment=moment):
             continue
         people.add(introduced.person)
     return frozenset(people - {""})
 
 
-def _standing(store: ObjectStore, *, commit: str, documents: BlobDocuments) -> Iterator[tuple[str, ConsentDocument]]:
-    """Well-formed consents of a commit's tree, with their paths; a malformed one counts for nothing."""
+def _standing(
+    store: ObjectStore, *, commit: str, documents: BlobDocuments
+) -> Iterator[tuple[Document, ConsentDocument]]:
+    """Well-formed consents of a commit's tree, as written and as parsed; a malformed one counts for nothing."""
     for file in walk_tree(store, store.links(commit).tree, path=CONSENT_FOLDER, limits=_LIMITS):
         entry = entry_at(store, store.links(commit).tree, file.path)
         found = documents.of(file.path, entry)
         if len(found) != 1 or found[0].gvk.group_kind != CONSENT_KIND:
             continue
         try:
-            yield file.path, parse_consent(found[0].tree)
+            yield found[0], parse_consent(found[0].tree)
         except GitopsError:
             continue
 

@@ -146,19 +146,25 @@ class _Builder:
         if not rule.is_distinct("consent"):
             return ""
         for field in consented_fields(kind, pointer):
-            author = self._author(document, field)
-            if author in ("", by.person):
-                who = author or "nobody since the pinned root"
+            authors = self._authors(document, field)
+            if not authors or by.person in authors:
+                who = by.person if authors else "nobody since the pinned root"
                 return (
                     f"{by.person} introduced it in {by.commit}, and {field} was introduced by {who}; "
                     f"{rule} asks for two persons"
                 )
         return ""
 
-    def _author(self, document: Document, field: str) -> str:
-        """The introducer of a field, whether it is followed or not."""
-        known = self.fields.get((document.place, field))
-        if known is not None:
-            return known.person
-        found = self._introduced(document, verb="edit", pointer=field, commit=self._lines.tip)
-        return "" if isinstance(found, str) else found.person
+    def _authors(self, document: Document, field: str) -> frozenset[str]:
+        """Who wrote the value of a field; nobody as soon as one of them is not known."""
+        origins = self._looks.blended_into(document.id, field, path=document.file, commit=self._lines.tip)
+        people = frozenset(
+            self._judge.introducer(
+                origin,
+                near=self._lines.line_of(origin),
+                change=Change(path, "edit", document.gvk.group_kind, document.id, (field,), ""),
+            )
+            for origin, path in origins.items()
+            if not self._judge.is_by_forge(origin)
+        )
+        return frozenset() if "" in people else people

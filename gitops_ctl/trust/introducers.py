@@ -1,4 +1,4 @@
-"""Which commit gave a file, or a field of a document, its present value (gitops.md, section 4.6, "Introducer").
+"""Which commit gave a document, or a field of it, its present value (gitops.md, section 4.6, "Introducer").
 
 Values are followed by the identity of the document, so what `moves` calls a move introduces nothing anew.  At a merge the first
 parent that has the same value is followed.  What stood in the tree of the pinned root, or below it, has no introducer.
@@ -45,18 +45,6 @@ class Introducers:
         self._lines = lines
         self._policies = policies
 
-    def of_file(self, path: str, *, commit: str) -> str | None:
-        """The commit that gave the file the documents that it has in the tree of `commit`; a comment or a mode introduces nothing."""
-
-        def documents_at(commit: str) -> list[bytes]:
-            entry = entry_at(self._store, self._tree(commit), path)
-            return [canonical_json(document.tree) for document in self._documents.of(path, entry)]
-
-        def follows(child: str, parent: str) -> bool:
-            return documents_at(child) == documents_at(parent)
-
-        return self._walk(commit, follows)
-
     def of_field(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> str | None:
         """The commit that gave a field of a document its present value; arguments as for `at_field`."""
         found = self.at_field(name, pointer, path=path, commit=commit)
@@ -84,6 +72,27 @@ class Introducers:
         found = self._walk(commit, follows)
         place = here.get(found) if found is not None else None
         return None if found is None else (found, place.path if place is not None else path)
+
+    def blended_into(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> dict[str, str]:
+        """The introducer of a field and, where that is a merge, the introducers on its sides: commit to the document's path in it.
+
+        A value that is neither parent's is made of theirs, and whoever merged it need not have written any of it.
+        """
+        found: dict[str, str] = {}
+        starts = [(commit, path)]
+        while starts:
+            start, file = starts.pop()
+            introduced = self.at_field(name, pointer, path=file, commit=start)
+            if introduced is None or introduced[0] in found:
+                continue
+            origin, file = introduced
+            found[origin] = file
+            parents = self._store.links(origin).parents
+            place = self._place(name, pointer, path=file, commit=origin)
+            if len(parents) > 1 and place is not None:
+                sides = {side: self._before(name, pointer, place=place, child=origin, parent=side) for side in parents}
+                starts += [(side, before.path) for side, before in sides.items() if before is not None]
+        return found
 
     def _walk(self, start: str, follows: Callable[[str, str], bool]) -> str | None:
         commit = start

@@ -11,6 +11,7 @@ from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.git.merge import Blend, replay_merge
 from gitops_ctl.git.objects import RawCommit
 from gitops_ctl.git.store import ObjectStore
@@ -19,7 +20,7 @@ from gitops_ctl.trust.authority import Authors, View, authorise, authorise_merge
 from gitops_ctl.trust.blends import is_explained
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.changes import BlobDocuments, Change, changes_of
-from gitops_ctl.trust.consent import Introduction, Moment, consenting
+from gitops_ctl.trust.consent import CONSENT_FOLDER, Introduction, Moment, consenting
 from gitops_ctl.trust.forgemerge import needs_reviews, not_enough
 from gitops_ctl.trust.introducers import Introducers
 from gitops_ctl.trust.keys import Owner, OwnerKind
@@ -31,7 +32,7 @@ from gitops_ctl.trust.reviews import ReviewEvidence, reviewers
 from gitops_ctl.trust.rulebook import Revocation, TrustPolicy
 from gitops_ctl.trust.signature import Signer
 from gitops_ctl.trust.signers import Sight, signer_of
-from gitops_ctl.trust.verbs import CONSENT_KIND, authorised_fields, verb_of_field
+from gitops_ctl.trust.verbs import CONSENT_KIND, WHOLE, authorised_fields, verb_of_field
 from gitops_ctl.trust.verdict import Accepted, CommitRefused, Decision, refusal_from
 
 MERGE_HINT = "merge it, don't fast-forward"
@@ -372,12 +373,13 @@ class Judge:
             blob = entry.id if entry is not None else "0" * 40
         looks = self._introducers()
 
-        def introducer(path: str, commit: str) -> Introduction | None:
-            found = looks.of_file(path, commit=commit)
-            if found is None:
+        def introducer(consent: Document, commit: str) -> Introduction | None:
+            # The document is followed, not its file: who moves it, or takes its neighbours away, agrees to nothing.
+            found = looks.at_field(consent.id, WHOLE, path=consent.file, commit=commit)
+            if found is None or not found[1].startswith(f"{CONSENT_FOLDER}/"):
                 return None
-            agreed = Change(path, "consent", CONSENT_KIND, None, (), "")
-            return Introduction(found, self.introducer(found, near=line, change=agreed))
+            agreed = Change(found[1], "consent", CONSENT_KIND, None, (), "")
+            return Introduction(found[0], self.introducer(found[0], near=line, change=agreed))
 
         return consenting(
             self._store,
@@ -433,6 +435,13 @@ class Judge:
             return self.who(commit, line=near if commit in near else self._lines.line_of(commit)).persons
         except CommitRefused:
             return ()
+
+    def is_by_forge(self, commit: str) -> bool:
+        """Whether a forge's key signed an accepted commit, and still counts: it is a clean merge then."""
+        try:
+            return self.who(commit, line=self._lines.line_of(commit)).owner.kind is OwnerKind.FORGE
+        except CommitRefused:
+            return False
 
     def counted_for(self, commit: str, *, line: Line, change: Change) -> tuple[str, ...]:
         """Whom the rule counted for a change of an introducing commit, consenters too; nobody, when it is refused now."""

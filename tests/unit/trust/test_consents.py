@@ -229,3 +229,57 @@ def test_a_merge_of_comments_on_a_consent_does_not_make_the_merger_its_giver(sto
     repo.commit({A: WANTED}, signer=team["bob"])
     verdict = story.judge()
     assert (verdict.verdict, verdict.accepted) == ("PathNotAuthorised", merge)
+
+
+def named(name: str, text: str) -> str:
+    return consent(text) + (f"metadata: {{name: {name}}}\n" if name else "")
+
+
+def test_a_merge_that_leaves_a_consent_alone_in_its_file_does_not_make_the_merger_its_giver(
+    story: Story, team: Team
+) -> None:
+    file, gap = f"{FOLDER}/1.yaml", "# 1\n# 2\n# 3\n"
+    first, wanted, last = named("a", "x") + "---\n", gap + named("c", WANTED) + gap, "---\n" + named("b", "y")
+    story.repo.commit({file: first + wanted + last}, signer=team["bob"])
+    story.repo.branch("side")
+    story.repo.commit({file: first + wanted}, signer=team["bob"])
+    story.repo.switch("main")
+    story.repo.commit({file: wanted + last}, signer=team["bob"])
+    merge = story.repo.merge("side", signer=team["ann"])
+    story.repo.commit({A: WANTED}, signer=team["bob"])
+    assert story.judge().accepted == merge
+
+
+@pytest.mark.parametrize("name", ["c", ""])
+@pytest.mark.parametrize(("signer", "verdict"), [("bob", "PathNotAuthorised"), ("ann", "Accepted")])
+def test_a_moved_consent_is_still_that_of_its_giver(
+    story: Story, team: Team, name: str, signer: str, verdict: str
+) -> None:
+    story.repo.commit({f"{FOLDER}/1.yaml": named(name, WANTED)}, signer=team["bob"])
+    story.repo.commit({f"{FOLDER}/2026/1.yaml": named(name, WANTED)}, delete=[f"{FOLDER}/1.yaml"], signer=team["ann"])
+    story.repo.commit({A: WANTED}, signer=team[signer])
+    assert story.judge().verdict == verdict
+
+
+@pytest.mark.parametrize("name", ["c", ""])
+def test_a_spent_consent_that_is_moved_stays_spent(story: Story, team: Team, name: str) -> None:
+    later = config_map("a", x="later")
+    story.repo.commit(
+        {f"{FOLDER}/1.yaml": named(name, WANTED), f"{FOLDER}/2.yaml": named("d", later)}, signer=team["bob"]
+    )
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    story.repo.commit({A: later}, signer=team["ann"])
+    moved = story.repo.commit(
+        {f"{FOLDER}/spent/1.yaml": named(name, WANTED)}, delete=[f"{FOLDER}/1.yaml"], signer=team["bob"]
+    )
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert story.judge().accepted == moved
+
+
+def test_a_draft_that_somebody_else_moves_into_the_folder_is_nobodys_consent(tmp_path: Path, team: Team) -> None:
+    rules = ({**RULES[1], "paths": [f"{FOLDER}/**", "drafts/**"]}, RULES[0], *RULES[2:])
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=rules))
+    story.repo.commit({"drafts/1.yaml": named("c", WANTED)}, signer=team["bob"])
+    moved = story.repo.commit({f"{FOLDER}/1.yaml": named("c", WANTED)}, delete=["drafts/1.yaml"], signer=team["ann"])
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert story.judge().accepted == moved

@@ -15,7 +15,7 @@ from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.introduced import provenance_of
 from gitops_ctl.trust.kindverbs import CONFIRM_SWITCH, TALOS_CLUSTER
 from gitops_ctl.trust.provenance import Provenance
-from tests.support.trust import DEFAULT_RULES, NOW, POLICY_PATH, URL, Story, Team, person
+from tests.support.trust import DEFAULT_RULES, NOW, POLICY_PATH, URL, Story, Team, person, ssh_line
 from tests.unit.trust.test_forge_reviews import OBJECT, answers, forged
 
 FILE = "clusters/one.yaml"
@@ -179,3 +179,31 @@ def test_a_consent_of_too_few_persons_is_not_sent_for_a_document_that_cannot_hel
     story = Story.begin(tmp_path / "two", team.policy(ROLES, rules=OF_TWO))
     story.repo.commit({FILE: cluster("replaced", "replaced")}, signer=team["bob"])
     assert "only the reviewers of a merge at the forge" in story.judge().message
+
+
+def plain(first: int, last: int, *, recreate: bool = False) -> str:
+    annotations = f"  annotations: {{gitops-ctl.dev/recreate: 'sha256:{'a' * 64}'}}\n" if recreate else ""
+    return (
+        f"apiVersion: example.net/v1\nkind: Plain\nmetadata:\n  name: p\n  namespace: demo\n{annotations}"
+        f"spec:\n  first: {first}\n# 1\n# 2\n  last: {last}\n"
+    )
+
+
+@pytest.mark.parametrize("merger", ["adm", "forge"])
+@pytest.mark.parametrize(("giver", "counts"), [("bob", False), ("ann", True)])
+def test_a_spec_that_a_clean_merge_made_has_the_authors_of_both_sides(
+    tmp_path: Path, team: Team, merger: str, giver: str, counts: bool
+) -> None:
+    merges = {"forgeKeys": [{"ssh": ssh_line(team["forge"])}]}
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=DISTINCT, merges=merges), files={FILE: plain(0, 0)})
+    story.repo.branch("side")
+    story.repo.commit({FILE: plain(1, 0)}, signer=team["bob"])
+    story.repo.switch("main")
+    story.repo.commit({FILE: plain(0, 1)}, signer=team["bob"])
+    story.repo.merge("side", signer=team[merger])
+    story.repo.commit({FILE: plain(1, 1, recreate=True)}, signer=team[giver])
+
+    place = Place(FILE, ObjectId("example.net", "Plain", "demo", "p"))
+    why = provenance(story).why_void(place, "/metadata/annotations/gitops-ctl.dev~1recreate")
+
+    assert why == "" if counts else "/spec was introduced by bob" in why
