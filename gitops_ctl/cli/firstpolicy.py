@@ -14,9 +14,11 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.trust.openpgp import CertificateRefused, fingerprint_in
 from gitops_ctl.trust.sshkey import SshFormatError, SshUnsupported, parse_key_line
 
+_KEY_LINE = re.compile(r"(ssh|ecdsa|sk)-\S+\s+AAAA")
 _HEAD = """\
 # Who may change what in this repository.  A commit is judged by the policy of its parent.
 # Give each person only the roles that they need, and let a second person hold policy-admin before you raise thresholds.
+# Nobody has these verbs until a rule gives them: topology, plan, approve, activate, recover, control, endpoint, policy.
 """
 
 
@@ -60,7 +62,7 @@ def read_key(source: str) -> JsonObject:
     Raises:
         Refused: it is neither an SSH public key nor an armored OpenPGP certificate.
     """
-    text = source if source.startswith(("ssh-", "ecdsa-", "sk-")) else _file(source)
+    text = source if _KEY_LINE.match(source) else _file(source)
     try:
         if text.lstrip().startswith("-----BEGIN PGP PUBLIC KEY BLOCK-----"):
             return {"openpgp": {"fingerprint": fingerprint_in(text).upper(), "certificate": text.strip() + "\n"}}
@@ -105,13 +107,13 @@ class _Plain(yaml.SafeDumper):
 
 
 def _file(source: str) -> str:
-    path = Path(source).expanduser()
-    if not path.is_file() and Path(f"{path}.pub").is_file():
-        path = Path(f"{path}.pub")
     try:
+        path = Path(source).expanduser()
+        if not path.is_file() and Path(f"{path}.pub").is_file():
+            path = Path(f"{path}.pub")
         text = path.read_text()
-    except (OSError, UnicodeDecodeError) as error:
-        raise Refused(f"the public key {path} cannot be read", code=ErrorCode.USAGE) from error
+    except (OSError, UnicodeDecodeError, RuntimeError) as error:
+        raise Refused(f"the public key {source[:200]} cannot be read", code=ErrorCode.USAGE) from error
     if "PRIVATE KEY" in text:
         return _file(f"{path}.pub")
     return text

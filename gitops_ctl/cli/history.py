@@ -51,12 +51,21 @@ class Checkout:
         """The range as the judge takes it.  Without a root the oldest commit of the line with a policy is the root.
 
         Raises:
-            NotFound: a revision is not there, or no commit has a policy.
+            NotFound: a revision is not there, no commit has a policy, or the clone is too shallow to tell which is the first.
+            Refused: USAGE, it is no range.
         """
         before, dots, after = (wanted.text or "").partition("..")
+        if after.startswith("."):
+            raise Refused(
+                f"{wanted.text} is no range of one line", code=ErrorCode.USAGE, hint="write A..B, with two dots"
+            )
         tip = self.commit((after if dots else before) or "HEAD")
         base = self.commit(before) if dots and before else (None if wanted.text else self._upstream(tip))
-        root = self.commit(wanted.root) if wanted.root else self._oldest_with_policy(base or tip, policy_path)
+        root = (
+            self.commit(wanted.root)
+            if wanted.root
+            else self._oldest_with_policy(base or tip, policy_path, is_base=base is not None)
+        )
         if base is not None and not is_ancestor(self.store, root, base):
             base = None
         return RangeRequest(
@@ -100,14 +109,23 @@ class Checkout:
             return None
         return commit if is_ancestor(self.store, commit, tip) else None
 
-    def _oldest_with_policy(self, tip: str, policy_path: str) -> str:
-        found, commit = "", tip
-        while entry_at(self.store, self.store.links(commit).tree, policy_path) is not None:
-            found = commit
-            parents = self.store.links(commit).parents
-            if not parents or not self.store.contains(parents[0]):
-                break
-            commit = parents[0]
+    def _oldest_with_policy(self, tip: str, policy_path: str, *, is_base: bool) -> str:
+        """A commit that brings a policy back, or the edge of a clone, is no root: anybody can make one.
+
+        Below the base of a range nothing is judged, so there the clone may end.
+        """
+        line = [tip]
+        while (parents := self.store.links(line[-1]).parents) and self.store.contains(parents[0]):
+            line.append(parents[0])
+        if parents and not is_base:
+            raise NotFound(
+                f"this clone ends at {line[-1]}, so the first commit with a trust policy is not known",
+                code=ErrorCode.HISTORY_UNAVAILABLE,
+                subject=str(self.path),
+                hint="`git fetch --unshallow`, or name a commit that you trust: as --root, or as A in A..B",
+            )
+        trees = ((commit, self.store.links(commit).tree) for commit in reversed(line))
+        found = next((commit for commit, tree in trees if entry_at(self.store, tree, policy_path) is not None), "")
         if not found:
             raise NotFound(
                 f"commit {tip} has no trust policy at {policy_path}",
@@ -122,18 +140,41 @@ def open_checkout(directory: Path) -> Iterator[Checkout]:
     """The repository at or above a folder.
 
     Raises:
-        Refused: there is none.
+        Refused: there is none, or it is of a format that cannot be read.
     """
-    found = pygit2.discover_repository(str(directory))
-    if found is None:
+    repository = _repository(directory)
+    if repository is None:
         raise Refused(
             f"{directory.resolve()} lies in no Git repository",
             code=ErrorCode.USAGE,
             hint="run it in a checkout, or name one with -C",
         )
-    repository = pygit2.Repository(found)
     with ObjectStore.open(_common_directory(Path(repository.path))) as store:
         yield Checkout(Path(repository.workdir or repository.path), repository, store)
+
+
+def top_of(directory: Path) -> Path:
+    """Where paths of the repository begin: the top of the checkout that a folder lies in, else the folder itself.
+
+    Raises:
+        Refused: the repository is of a format that cannot be read.
+    """
+    repository = _repository(directory)
+    if repository is None or not repository.workdir or Path(repository.workdir) == directory.resolve():
+        return directory
+    return Path(repository.workdir)
+
+
+def _repository(directory: Path) -> pygit2.Repository | None:
+    try:
+        found = pygit2.discover_repository(str(directory))
+        return None if found is None else pygit2.Repository(found)
+    except (pygit2.GitError, ValueError, OSError) as error:
+        raise Refused(
+            f"the Git repository of {directory.resolve()} cannot be opened: {error}",
+            code=ErrorCode.USAGE,
+            hint="use a clone of your own with SHA-1 ids and refs in files, as `git clone` makes it by default",
+        ) from error
 
 
 def _common_directory(git_directory: Path) -> Path:

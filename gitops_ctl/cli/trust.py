@@ -1,5 +1,6 @@
 """`gitops-ctl trust`: write a first policy, show one, and try what it allows; offline, in a checkout."""
 
+import os
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -7,8 +8,9 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.checkoutfiles import repository_path
 from gitops_ctl.cli.firstpolicy import NamedKey, first_policy, key_from_git, read_key
-from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.history import open_checkout, top_of
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
 from gitops_ctl.cli.trusttest import test
 from gitops_ctl.core.clock import SystemClock
@@ -40,12 +42,15 @@ def trust() -> None:
 @_policy_path
 @_directory
 def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: str, directory: Path) -> None:
-    """Write a first policy in which the given people may do everything.
+    """Write a first policy in which the given people may edit, delete, consent, merge and change the policy.
+
+    The verbs that act on devices are given to nobody yet; the head of the file names them.
 
     Without --key the person and the key come from git: user.name, user.email and user.signingKey.
     """
-    target = directory / policy_path
-    if target.exists() and not force:
+    policy_path = repository_path(policy_path)
+    target = top_of(directory) / policy_path
+    if os.path.lexists(target) and not force:
         raise Refused(f"{target} is there already", code=ErrorCode.USAGE, hint="edit it, or give --force")
     if keys:
         people = [NamedKey(*_pair(text, "--key")) for text in keys]
@@ -53,11 +58,17 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
         with open_checkout(directory) as checkout:
             people = [key_from_git(checkout.repository.config)]
     addresses = dict(_pair(text, "--email") for text in emails)
+    if strangers := sorted(addresses.keys() - {one.name for one in people}):
+        raise click.UsageError(f"--email names {', '.join(strangers)}, who has no key here")
     people = [replace(one, email=addresses.get(one.name, one.email)) for one in people]
     text = first_policy([(one, read_key(one.source)) for one in people], policy_path=policy_path)
     policy = load_policy(text.encode(), path=policy_path)
-    target.parent.mkdir(parents=True, exist_ok=True)
-    target.write_text(text)
+    try:
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.write_text(text)
+    except OSError as error:
+        hint = "name another place with -C or --policy-path"
+        raise Refused(f"{target} cannot be written: {error.strerror}", code=ErrorCode.USAGE, hint=hint) from error
     click.echo(f"wrote {target} with {', '.join(policy.people)}")
     click.echo("commit it, signed; then pin that commit and the digest that `gitops-ctl trust show` prints")
 

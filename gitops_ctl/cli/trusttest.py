@@ -12,7 +12,7 @@ import click
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.trust_policy import RuleVerb
 from gitops_ctl.cli.checkoutfiles import repository_path
-from gitops_ctl.cli.history import RangeText, open_checkout
+from gitops_ctl.cli.history import RangeText, open_checkout, top_of
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -75,7 +75,7 @@ def test(  # noqa: PLR0913 - one parameter for each option
     The policy is the one of the checkout, or the file given with --policy.  Exit code 0: yes, or no commit is judged
     differently; 1: no; 2: a commit is judged differently.
     """
-    policy = load_policy(_policy_text(file or directory / policy_path), path=policy_path)
+    policy = load_policy(_policy_text(file or top_of(directory) / policy_path), path=policy_path)
     if history is not None and not question:
         return _replay(policy, history, policy_path=policy_path, directory=directory, output=output)
     if len(question) != 3 or history is not None:

@@ -19,7 +19,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row
-from gitops_ctl.trust.survey import CommitReport, survey
+from gitops_ctl.trust.survey import CommitReport, newly_revoked, survey
 
 EXIT_REFUSED = 1
 
@@ -60,11 +60,24 @@ def commits(
     with open_checkout(directory) as checkout:
         request = checkout.request(RangeText(range_text, root), policy_path=policy_path, now=SystemClock().wall())
         times = _commit_times(checkout) if commit_time else None
-        reports = list(survey(checkout.store, request=request, cache=VerdictCache(), first_seen=times))
+        reports = _reports(checkout.store, request=request, first_seen=times)
     if not reports:
         click.echo(_nothing(request), err=True)
+    elif request.accepted is None and root is None and output in (Format.TABLE, Format.WIDE):
+        click.echo(f"judged from {request.root.commit}, the first commit with a trust policy", err=True)
     write_result(_result(reports, base=request.accepted or request.root.commit, tip=request.tip), form=output)
     return EXIT_REFUSED if any(report.refused for report in reports) else 0
+
+
+def _reports(
+    store: ObjectStore, *, request: RangeRequest, first_seen: Callable[[str], datetime] | None
+) -> list[CommitReport]:
+    """Those of the range, and before them the older commits that a revocation in it takes along."""
+    cache = VerdictCache()
+    reports = list(survey(store, request=request, cache=cache, first_seen=first_seen))
+    fallen = {report.commit: report for report in newly_revoked(store, request=request, cache=cache)}
+    reports = [fallen.pop(report.commit, report) for report in reports]
+    return [*fallen.values(), *reports]
 
 
 def _nothing(request: RangeRequest) -> str:

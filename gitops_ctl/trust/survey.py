@@ -9,12 +9,13 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.git.history import first_parent_line
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, judge_at
 from gitops_ctl.trust.judge import Judge
 from gitops_ctl.trust.lines import Line, Lines
+from gitops_ctl.trust.policies import Policies
 from gitops_ctl.trust.rulebook import TrustPolicy
 from gitops_ctl.trust.unsigned import explain_unsigned
 from gitops_ctl.trust.verdict import Accepted, CommitRefused
@@ -63,11 +64,42 @@ def survey(
     judge = judge_at(store, request=request, cache=cache, lines=lines, policy=policy)
     if first_seen is not None:
         judge.scope = replace(judge.scope, first_seen=first_seen)
-    before = request.accepted or request.root.commit
-    for commit in first_parent_line(store, request.tip, stop=before):
+    for commit, line in _commits(store, lines=lines, after=request.accepted or request.root.commit):
+        yield _report(store, judge, commit, line=line)
+
+
+def newly_revoked(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> Iterator[CommitReport]:
+    """Commits since the root, below the range too, that fall to the `revoked` entries which the range adds (rule A6).
+
+    When a commit was first seen is known to the controller alone: its own date stands in, which is no later if it is honest.
+
+    Raises:
+        NotFound, Refused: as `survey`.
+    """
+    policies = Policies(store, path=request.policy_path, cache=cache.policies)
+    try:
+        known = policies.at(request.accepted or request.root.commit).revoked
+        added = tuple(entry for entry in policies.at(request.tip).revoked if entry not in known)
+    except Refused:
+        return  # the commit that broke the policy has its own report
+    if not added:
+        return
+    lines = Lines(store, root=request.root.commit, tip=request.tip)
+    judge = judge_at(store, request=request, cache=cache, lines=lines, revoked=added)
+    judge.scope = replace(judge.scope, first_seen=lambda commit: store.commit(commit).committer_time)
+    for commit, line in _commits(store, lines=lines, after=request.root.commit):
+        report = _report(store, judge, commit, line=line)
+        if report.refused is not None and report.refused.code is ErrorCode.REVOKED_SIGNER:
+            report.refused.hint = "the source stops all effects until a new root is pinned, at the revocation or above"
+            yield report
+
+
+def _commits(store: ObjectStore, *, lines: Lines, after: str) -> Iterator[tuple[str, Line]]:
+    """Parents first, each with the step of the first-parent line that brings it in."""
+    before = after
+    for commit in first_parent_line(store, lines.tip, stop=after):
         line = lines.line_at(commit, first_parent=before)
-        for member in (*line.merged, commit):
-            yield _report(store, judge, member, line=line)
+        yield from ((member, line) for member in (*line.merged, commit))
         before = commit
 
 

@@ -1,0 +1,123 @@
+"""`gitops-ctl verify` and `trust` in checkouts that could mislead them: they say what the controller would, or that they cannot tell."""
+
+import json
+import re
+from pathlib import Path
+from typing import get_args
+
+import pytest
+
+from gitops_ctl.api.trust_policy import RuleVerb
+from gitops_ctl.cli.main import run
+from gitops_ctl.trust.policy import load_policy
+from tests.support.git_repos import RepoBuilder
+from tests.support.trust import POLICY_PATH, Story, Team, config_map
+
+A = "clusters/a.yaml"
+OF_EVE = {"author": ["eve"], "approver": ["eve"], "admin": ["eve"]}
+
+
+def verdicts(capsys: pytest.CaptureFixture[str], folder: Path, *arguments: str) -> list[str]:
+    code = run(["verify", *arguments, "-C", str(folder), "-o", "json"])
+    found = [told["verdict"] for told in json.loads(capsys.readouterr().out)["commits"]]
+    assert code == (0 if set(found) == {"Accepted"} else 1)
+    return found
+
+
+@pytest.mark.parametrize("depth", [1, 2])
+def test_the_edge_of_a_shallow_clone_is_no_root(story: Story, team: Team, tmp_path: Path, capsys, depth: int) -> None:
+    story.repo.commit({POLICY_PATH: team.policy(OF_EVE)})
+    story.repo.commit({A: config_map("a")}, signer=team["eve"])
+    story.repo.git("clone", "-q", f"--depth={depth}", story.repo.url, str(tmp_path / "clone"))
+    assert run(["verify", "HEAD", "-C", str(tmp_path / "clone")]) == 1
+    assert "git fetch --unshallow" in capsys.readouterr().err
+
+
+def test_a_shallow_clone_is_judged_from_a_commit_that_is_named(
+    story: Story, team: Team, tmp_path: Path, capsys
+) -> None:
+    for value in "12":
+        story.repo.commit({A: config_map("a", x=value)}, signer=team["ann"])
+    story.repo.git("clone", "-q", "--depth=2", story.repo.url, str(tmp_path / "clone"))
+    assert verdicts(capsys, tmp_path / "clone", "HEAD~1..HEAD") == ["Accepted"]
+    assert verdicts(capsys, tmp_path / "clone", "HEAD", "--root", "HEAD~1") == ["Accepted"]
+
+
+def test_a_policy_that_is_deleted_and_brought_back_makes_no_new_root(story: Story, team: Team, capsys) -> None:
+    story.repo.commit(delete=[POLICY_PATH])
+    story.repo.commit({POLICY_PATH: team.policy(OF_EVE)})
+    story.repo.commit({A: config_map("a")}, signer=team["eve"])
+    assert verdicts(capsys, story.repo.path)[0] == story.judge().verdict == "Unsigned"
+
+
+@pytest.mark.parametrize("commits", ["HEAD", "HEAD~1..HEAD"])
+def test_a_revocation_names_the_older_commits_that_fall_with_it(story: Story, team: Team, capsys, commits: str) -> None:
+    stolen = story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    revoked = [{"fingerprint": team["ann"].fingerprint, "from": stolen}]
+    story.repo.commit({POLICY_PATH: team.policy(revoked=revoked)}, signer=team["adm"])
+    assert (
+        verdicts(capsys, story.repo.path, commits)
+        == [story.judge().verdict, "Accepted"]
+        == ["RevokedSigner", "Accepted"]
+    )
+
+
+@pytest.mark.parametrize(("year", "verdict"), [(2001, "RevokedSigner"), (2099, "Accepted")])
+def test_a_revocation_from_a_time_goes_by_the_dates_of_the_commits(
+    story: Story, team: Team, capsys, year: int, verdict: str
+) -> None:
+    story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    revoked = [{"fingerprint": team["ann"].fingerprint, "from": f"{year}-01-01T00:00:00Z"}]
+    story.repo.commit({POLICY_PATH: team.policy(revoked=revoked)}, signer=team["adm"])
+    assert verdicts(capsys, story.repo.path) == [verdict, "Accepted"]
+
+
+def test_a_repository_of_another_format_is_one_clear_error(story: Story, tmp_path: Path, capsys) -> None:
+    story.repo.git("init", "-q", "--object-format=sha256", str(tmp_path / "other"))
+    assert run(["verify", "-C", str(tmp_path / "other")]) == 1
+    assert "cannot be opened" in capsys.readouterr().err
+
+
+def test_three_dots_are_no_range(story: Story, capsys) -> None:
+    assert run(["verify", "HEAD...HEAD", "-C", str(story.repo.path)]) == 1
+    assert "with two dots" in capsys.readouterr().err
+
+
+def test_in_a_folder_of_a_checkout_the_policy_is_that_of_its_top(tmp_path: Path, team: Team) -> None:
+    below = RepoBuilder(tmp_path / "repo").path / "clusters"
+    below.mkdir()
+    assert run(["trust", "init", "--key", f"ann={team['ann'].public}", "-C", str(below)]) == 0
+    assert (below.parent / POLICY_PATH).is_file()
+    assert run(["trust", "test", "ann", "edit", A, "-C", str(below)]) == 0
+
+
+def test_a_first_policy_names_every_verb_that_it_does_not_give(
+    tmp_path: Path, team: Team, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(tmp_path)
+    Path("ssh-ann.pub").write_text(team["ann"].public)
+    assert run(["trust", "init", "--key", "ann=ssh-ann.pub"]) == 0
+    text = Path(POLICY_PATH).read_text()
+    given = {verb for rule in load_policy(text.encode()).rules for verb in rule.verbs}
+    (named,) = re.findall(r"until a rule gives them: (.*)\.", text)
+    assert set(named.split(", ")) == set(get_args(RuleVerb)) - given
+
+
+@pytest.mark.parametrize(
+    ("more", "said"),
+    [
+        (("--email", "anne=ann@example.net"), "anne, who has no key"),
+        (("--key", "bob=~nobody-at-all/key"), "cannot be read"),
+        (("--policy-path", "file/trust.yaml"), "cannot be written"),
+        (("--policy-path", "../trust.yaml"), "no path inside"),
+    ],
+)
+def test_a_slip_in_the_options_of_init_writes_nothing(
+    tmp_path: Path, team: Team, capsys, more: tuple[str, str], said: str
+) -> None:
+    folder = tmp_path / "checkout"
+    folder.mkdir()
+    (folder / "file").touch()
+    assert run(["trust", "init", "--key", f"ann={team['ann'].public}", *more, "-C", str(folder)]) != 0
+    assert said in capsys.readouterr().err
+    assert [one.name for one in folder.iterdir()] == ["file"]
