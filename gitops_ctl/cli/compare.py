@@ -239,12 +239,11 @@ class _Comparing:
         seen = dict(await _bounded(found, self._see))
         others = await self.others()
         recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
-        moved = await self._question.listing.perhaps_moved(self._question.sync, going=found, discovery=self._discovery)
         spec = self._question.sync.spec.prune
         facts = PruneFacts(
             self._question.listing.owner_of(self._question.sync),
             lambda entry: seen[entry.id],
-            lambda item: item in moved or bool(others.get(item)),
+            lambda item: bool(others.get(item)),
             live_uids=frozenset(
                 entry.uid for item, entry in self._question.entries.items() if item in self._state.objects
             )
@@ -252,6 +251,7 @@ class _Comparing:
             enabled=spec.enabled,
             declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others, recorded),
             plural_of=self._discovery.plural_of,
+            in_doubt=await self._question.listing.in_doubt(self._question.sync, going=found, discovery=self._discovery),
         )
         sorted_ = survivors(found, facts=facts)
         total = len(self._question.entries)

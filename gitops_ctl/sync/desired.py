@@ -94,7 +94,7 @@ def desired_state(
         broken_files={name: _unreadable(problem) for name, problem in documents.unreadable.items()},
         complete=complete,
         unit_held=unit.hold_unit and not complete,
-        unsettled=any(scope(found.gvk) is None for found in builder.objects.values()),
+        unserved=tuple(found for found in builder.objects.values() if scope(found.gvk) is None),
         definitions={_defined_kind(document.tree): document.id for document in definitions},
     )
 

@@ -1,6 +1,7 @@
-"""The end of a Sync: its objects are released or removed, from the stored inventory alone (gitops.md, sections 9.2 and 23.4).
+"""The end of a Sync: its objects are released or removed, by the stored inventory (gitops.md, sections 9.2 and 23.4).
 
-Neither the source nor a healthy unit is needed (R09).  The guards hold here as for every prune.
+Neither the source nor a healthy unit is needed (R09); where there is a revision, what it says to leave alone stays.  The guards hold
+here as for every prune.
 """
 
 from collections.abc import Iterable
@@ -12,8 +13,9 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.sync.model import DesiredState
 from gitops_ctl.sync.order import HOLDERS
-from gitops_ctl.sync.prune import PruneSpec
+from gitops_ctl.sync.prune import IN_DOUBT, PruneSpec, said_anew
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
 from gitops_ctl.sync.recovery import load_record
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
@@ -25,6 +27,7 @@ from gitops_ctl.sync.world import World
 AGAIN_S = 10.0
 """How soon a removal that waits looks again by itself."""
 
+UNREAD = "waits for the first look at its source"
 SUSPENDED = (
     "it is deleted with deletionPolicy Delete, and spec.suspend is true: nothing is removed; "
     "resume it to remove its objects, or set deletionPolicy to Orphan to keep them"
@@ -44,20 +47,28 @@ async def finalize(
         return None, None
     if sync.spec.suspend and sync.spec.deletion_policy == "Delete":
         return await _while_suspended(world, memory, tree=tree)
+    if sync.spec.deletion_policy == "Delete" and _source_is_unread(world, sync):
+        return Outcome(progress=UNREAD, entries=len(memory.entries), shards=memory.shards), AGAIN_S
+    return await _round(world, sync, memory, tree=tree)
+
+
+async def _round(world: World, sync: Sync, memory: Memory, *, tree: JsonObject) -> tuple[Outcome | None, float | None]:
     cluster = await world.clusters.of(sync)
     await cluster.need(memory.key, {entry.gvk for entry in memory.entries.values()})
     remover = Remover(cluster, account_of(sync), world.require)
     if sync.spec.deletion_policy == "Orphan":
         result = await remover.release(memory.entries.values(), owner=world.listing.owner_of(sync))
-        if result.failed and await memory.store.is_closing():
+        if result.failed and await _is_closing(memory):
             # The rights to take marks off went with the namespace and cannot come back.  A mark without its Sync binds nobody.
             return None, None
         await _keep_only(memory, set(result.failed), world)
         pruned = Pruned(failed=result.failed)
     else:
         pruned = await _remove(world, sync, memory, remover=remover)
+        if doubted := [item for item in pruned.dropped if pruned.kept.get(item) == IN_DOUBT]:
+            _tell_left(world, tree, doubted, why="a document that cannot be read or applied may stand for them")
         await _keep_only(memory, set(memory.entries) - set(pruned.dropped), world)
-        if _may_never_go(pruned) and await memory.store.is_closing():
+        if _may_never_go(pruned) and await _is_closing(memory):
             # The rights to delete them went with the namespace and cannot come back: the Sync would hold it for ever.
             _tell_left(world, tree, pruned.failed, why="the rights to delete them went with the namespace")
             return None, None
@@ -77,12 +88,22 @@ async def finalize(
     return outcome, AGAIN_S
 
 
+def _source_is_unread(world: World, sync: Sync) -> bool:
+    """A new process does not know yet what Git has said meanwhile: that an object stays, or moves to another Sync."""
+    source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
+    return world.listing.revisions.get(source) is None and not world.listing.revisions.state(source)
+
+
 async def _while_suspended(world: World, memory: Memory, *, tree: JsonObject) -> tuple[Outcome | None, float | None]:
     """A suspended unit removes nothing; in a namespace that goes it may not hold the namespace back either."""
-    if memory.store is not None and await memory.store.is_closing():
+    if await _is_closing(memory):
         _tell_left(world, tree, memory.entries, why="spec.suspend is true and the namespace goes")
         return None, None
     return Outcome(problem=(ErrorCode.SUSPENDED, SUSPENDED), endless=True), AGAIN_S
+
+
+async def _is_closing(memory: Memory) -> bool:
+    return memory.store is not None and await memory.store.is_closing()
 
 
 def _tell_left(world: World, tree: JsonObject, left: Iterable[ObjectId], *, why: str) -> None:
@@ -108,7 +129,9 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     cluster = remover.cluster
     discovery = await cluster.mapper.all()
     others = await world.listing.listed_by_others(sync, discovery=discovery)
-    moved = await world.listing.perhaps_moved(sync, going=memory.entries.values(), discovery=discovery)
+    state = await world.listing.newest_state(sync, discovery=discovery) or DesiredState({})
+    # What its own folder still declares has not moved, whatever is broken elsewhere.
+    unlisted = [entry for item, entry in memory.entries.items() if item not in state.lists]
     own = await world.listing.document_of(sync, discovery=discovery)
     consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
     spec = sync.spec.prune
@@ -116,14 +139,16 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
         owner=world.listing.owner_of(sync),
         remover=remover,
         see=lambda entry: look_at_doomed(cluster, memory, entry, discovery=discovery),
-        listed_elsewhere=lambda item: item in moved or bool(others.get(item)),
+        listed_elsewhere=lambda item: bool(others.get(item)),
         spec=PruneSpec(True, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
         own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
         consent_commit=consent.commit if consent else "",
         declared=others.keys() | await world.listing.recorded_by_others(sync, going=memory.entries.values()),
         plural_of=discovery.plural_of,
+        in_doubt=await world.listing.in_doubt(sync, going=unlisted, discovery=discovery),
     )
-    entries = [replace(entry, keep=True) if entry.ignored else entry for entry in memory.entries.values()]
+    newest = {**memory.entries, **said_anew(state, memory.entries)}
+    entries = [replace(entry, keep=True) if entry.ignored else entry for entry in newest.values()]
     pruned = await remove_unlisted(removal, entries, memory=memory, total=len(memory.entries))
     # With the Sync gone nobody would look after what was kept on purpose: it stays, without us.
     released = await remover.release([memory.entries[item] for item in pruned.kept], owner=world.listing.owner_of(sync))

@@ -9,7 +9,6 @@ import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from posixpath import basename
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.errors import GitopsError
@@ -22,6 +21,7 @@ from gitops_ctl.sync.clusters import kubeconfig_of
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId
 from gitops_ctl.sync.order import HOLDERS
+from gitops_ctl.sync.prune import perhaps_meant
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 Load = Callable[[AcceptedRevision, str], DocumentSet]
@@ -77,7 +77,7 @@ class Listing:
             unit = self._unit(sync)
             made_from = (*made_from_of(sync, revision), unit.elsewhere)
             known = self._states.get(key)
-            if known is not None and known[0] == made_from and not known[1].unsettled:
+            if known is not None and known[0] == made_from and not known[1].unserved:
                 return known[1]
             before = known[1].objects if known is not None else {}
             state = await asyncio.to_thread(self._build, unit, sync, revision, discovery, before)
@@ -157,15 +157,20 @@ class Listing:
                     found.setdefault(item, set()).add(self.owner_of(other))
         return found
 
-    async def perhaps_moved(self, sync: Sync, *, going: Iterable[Entry], discovery: Discovery) -> frozenset[ObjectId]:
-        """Those of `going` whose file has a namesake that another Sync of the source cannot read: a move with a slip in it (R03)."""
-        revision, names = self.revision_of(sync), set[str]()
-        for other in await self._beside(sync):
-            if revision is not None and self.revision_of(other) is revision:
-                with suppress(GitopsError):
-                    state = await self.state_of(other, revision=revision, discovery=discovery)
-                    names.update(map(basename, state.broken_files))
-        return frozenset(entry.id for entry in going if basename(entry.file) in names)
+    async def in_doubt(self, sync: Sync, *, going: Iterable[Entry], discovery: Discovery) -> frozenset[ObjectId]:
+        """Those of `going` that a document with a slip may stand for, in this Sync or in another one of its source."""
+        revision = self.revision_of(sync)
+        same = [one for one in (sync, *await self._beside(sync)) if self.revision_of(one) is revision]
+        states = [await self.newest_state(one, discovery=discovery) for one in same]
+        return perhaps_meant(going, states=[state for state in states if state is not None])
+
+    async def newest_state(self, sync: Sync, *, discovery: Discovery) -> DesiredState | None:
+        """What a Sync asks for now; None without a revision, or when its tree cannot be read as a whole."""
+        revision = self.revision_of(sync)
+        if revision is not None:
+            with suppress(GitopsError):
+                return await self.state_of(sync, revision=revision, discovery=discovery)
+        return None
 
     async def recorded_by_others(self, sync: Sync, *, going: Iterable[Entry]) -> frozenset[ObjectId]:
         """What other Syncs of the same cluster still have, declared or not: they keep it, or their guards do.
@@ -188,29 +193,19 @@ class Listing:
         return [other for other in others if await self._are_in_one_cluster(sync, other)]
 
     async def _lists(self, sync: Sync, discovery: Discovery) -> frozenset[ObjectId]:
-        revision = self.revision_of(sync)
+        if (state := await self.newest_state(sync, discovery=discovery)) is not None:
+            return state.lists
         known = self._states.get(NamespacedName(sync.metadata.namespace, sync.metadata.name))
-        if revision is not None:
-            try:
-                return (await self.state_of(sync, revision=revision, discovery=discovery)).lists
-            except GitopsError:
-                pass  # what it asked for last still holds
         return known[1].lists if known is not None else await self._recorded(sync)
 
     async def document_of(self, sync: Sync, *, discovery: Discovery) -> Desired | None:
         """The document of a Sync itself in the newest revision of its source, wherever a unit of that source lists it."""
         wanted = ObjectId("gitops-ctl.dev", "Sync", sync.metadata.namespace, sync.metadata.name)
         for other in list(self._syncs()):
-            revision = self.revision_of(other)
-            if revision is None or self.owner_of(other).namespace != sync.metadata.namespace:
+            if (other.metadata.namespace, other.spec.source_ref) != (sync.metadata.namespace, sync.spec.source_ref):
                 continue
-            if other.spec.source_ref.name != sync.spec.source_ref.name:
-                continue
-            try:
-                state = await self.state_of(other, revision=revision, discovery=discovery)
-            except GitopsError:
-                continue
-            if wanted in state.objects:
+            state = await self.newest_state(other, discovery=discovery)
+            if state is not None and wanted in state.objects:
                 return state.objects[wanted]
         return None
 

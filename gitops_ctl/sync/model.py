@@ -181,7 +181,7 @@ class DesiredState:
         complete: no document of the unit has an error; prune needs it.
         unit_held: nothing of the unit may be applied (`onDocumentError: HoldUnit`).
         definitions: the CustomResourceDefinitions of the unit by the kind that they define.
-        unsettled: the scope of some kind is not known yet, so that another discovery may give other identities.
+        unserved: objects of a kind whose scope is not known yet, so that another discovery may give other identities.
     """
 
     objects: Mapping[ObjectId, Desired]
@@ -193,7 +193,7 @@ class DesiredState:
     complete: bool = True
     unit_held: bool = False
     definitions: Mapping[GroupKind, ObjectId] = field(default_factory=dict)
-    unsettled: bool = False
+    unserved: tuple[Desired, ...] = ()
 
     @cached_property
     def lists(self) -> frozenset[ObjectId]:

@@ -7,16 +7,19 @@ large or not completely known stops the prune.
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from posixpath import basename
 from typing import Final, Literal
 
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.sync.model import Desired, DesiredState, Entry, Mode, OwnerId, Seen, Unseen, View
+from gitops_ctl.sync.model import Desired, DesiredState, Entry, Held, Mode, OwnerId, Seen, Unseen, View
 from gitops_ctl.sync.order import CRD, HOLDERS, NAMESPACE, Deletion
 
 SMALL_SET: Final = 5
 """A set of at most this many objects is not measured by its share."""
+
+IN_DOUBT: Final = "a document that cannot be read or applied may stand for it"
 
 Propagation = Literal["Background", "Foreground", "Orphan"]
 
@@ -72,6 +75,7 @@ class PruneFacts:
         live_uids: UIDs of the objects that the unit keeps; one UID under two groups is one object (R11).
         declared: what this unit speaks of, and what others speak of or have on record.
         plural_of: the resource name of a kind, empty when it is not served.
+        in_doubt: what `perhaps_meant` found.
     """
 
     owner: OwnerId
@@ -81,12 +85,38 @@ class PruneFacts:
     enabled: bool = True
     declared: Collection[ObjectId] = ()
     plural_of: Callable[[GroupKind], str] = lambda _kind: ""
+    in_doubt: Collection[ObjectId] = ()
 
 
 def candidates(state: DesiredState, entries: Iterable[Entry]) -> tuple[Entry, ...]:
     """Entries that no document, no hidden file and no broken file stands behind."""
     lists, kept_files = state.lists, state.broken_files.keys() | state.hidden_files
     return tuple(entry for entry in entries if entry.id not in lists and entry.file not in kept_files)
+
+
+def perhaps_meant(going: Iterable[Entry], *, states: Collection[DesiredState]) -> frozenset[ObjectId]:
+    """Those of `going` that a document with a slip in it may still stand for, in place or moved (R03).
+
+    That is an unreadable file of the same name; or a document that cannot be applied and has the name of the object, no other
+    namespace, and its kind or the name of its file.
+    """
+    files = {basename(file) for state in states for file in state.broken_files}
+    by_name: dict[str, list[Held | Desired]] = {}
+    for state in states:
+        slips: tuple[Held | Desired, ...] = (*state.held, *state.unserved)
+        for slip in slips:
+            by_name.setdefault(slip.id.name, []).append(slip)
+
+    def resembles(entry: Entry, slip: Held | Desired) -> bool:
+        alike = slip.id.kind.lower() == entry.id.kind.lower() or basename(slip.file) == basename(entry.file)
+        # A kind that nobody knows gets the target namespace, also where the one that was meant has none.
+        return alike and (slip.id.namespace in ("", entry.id.namespace) or not entry.id.namespace)
+
+    return frozenset(
+        entry.id
+        for entry in going
+        if basename(entry.file) in files or any(resembles(entry, slip) for slip in by_name.get(entry.id.name, ()))
+    )
 
 
 def before_growth(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
@@ -128,7 +158,18 @@ def ignored_entries(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> t
     return tuple(sorted(item for item, found in state.objects.items() if found.mode is Mode.IGNORE and item in entries))
 
 
-def marked_ignored(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
+def said_anew(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
+    """Entries that change because of where their documents are now and what those say about keeping; also of what is not applied."""
+    moved = {
+        item: replace(entry, file=desired.file, keep=desired.keep, prune_base=0)
+        for item, desired in state.objects.items()
+        if (entry := entries.get(item)) is not None
+        and (entry.file != desired.file or entry.prune_base or entry.keep != desired.keep)
+    }
+    return moved | _marked_ignored(state, {**entries, **moved})
+
+
+def _marked_ignored(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dict[ObjectId, Entry]:
     """Entries that have to say anew whether Git leaves their object alone; while its document has an error, the last word holds."""
     alone = {*hidden_entries(state, entries), *ignored_entries(state, entries)}
     marked = {item: replace(entries[item], ignored=True) for item in alone if not entries[item].ignored}
@@ -152,12 +193,8 @@ def survivors(found: Iterable[Entry], *, facts: PruneFacts) -> Survivors:
             unknown.append(entry.id)
         elif seen is None or _not_ours(entry, seen, facts):
             released.append(entry.id)
-        elif facts.listed_elsewhere(entry.id):
-            kept[entry.id] = "another Sync asks for it and has not taken it over yet"
-        elif seen.prune_disabled or entry.keep:
-            kept[entry.id] = "its annotation disables prune"
-        elif not facts.enabled:
-            kept[entry.id] = "spec.prune.enabled is not set"
+        elif why := _why_kept(entry, seen, facts):
+            kept[entry.id] = why
         elif seen.terminating:
             terminating.append(entry.id)
         else:
@@ -183,6 +220,16 @@ def _holders(staying: Iterable[ObjectId], facts: PruneFacts) -> dict[ObjectId, O
 def declared_beside(found: Iterable[Entry], *, state: DesiredState, entries: Iterable[ObjectId]) -> frozenset[ObjectId]:
     """What a unit stands behind: all that it speaks of, and the entries that are no candidates."""
     return state.lists | frozenset(entries).difference(entry.id for entry in found)
+
+
+def _why_kept(entry: Entry, seen: View, facts: PruneFacts) -> str:
+    if facts.listed_elsewhere(entry.id):
+        return "another Sync asks for it and has not taken it over yet"
+    if entry.id in facts.in_doubt:
+        return IN_DOUBT
+    if seen.prune_disabled or entry.keep:
+        return "its annotation disables prune"
+    return "" if facts.enabled else "spec.prune.enabled is not set"
 
 
 def _not_ours(entry: Entry, seen: View, facts: PruneFacts) -> bool:

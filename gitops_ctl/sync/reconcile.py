@@ -5,7 +5,7 @@
 
 import math
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
@@ -31,7 +31,7 @@ from gitops_ctl.sync.prune import (
     declared_beside,
     hidden_entries,
     ignored_entries,
-    marked_ignored,
+    said_anew,
     waiting_for,
 )
 from gitops_ctl.sync.recovery import load_record, write_again_if_gone
@@ -238,7 +238,7 @@ async def _begin(world: World, found: Found) -> _Work:
     if memory.record is None:
         await load_record(world, sync, memory=memory, tree=found.tree)
     await cluster.need(memory.key, kinds_of(state, memory.entries.values()))
-    if state.unsettled and (newer := await cluster.mapper.all()) is not discovery:
+    if state.unserved and (newer := await cluster.mapper.all()) is not discovery:
         # Only now the scope of a kind may be known, and with it the identity that a document means.
         state = await world.listing.state_of(sync, revision=found.revision, discovery=newer)
     memory.state = state
@@ -340,14 +340,7 @@ async def _apply(job: _Work, run: Pass, planned: Plan) -> None:
 
 
 async def _note_moves(run: Pass) -> None:
-    """Entries say from which file their objects come and whether they are kept, also of what is held, ignored or only moved."""
-    moved = {
-        item: replace(entry, file=desired.file, keep=desired.keep, prune_base=0)
-        for item, desired in run.state.objects.items()
-        if (entry := run.entries.get(item)) is not None
-        and (entry.file != desired.file or entry.prune_base or entry.keep != desired.keep)
-    }
-    moved |= marked_ignored(run.state, run.entries | moved)
+    moved = said_anew(run.state, run.entries)
     if moved:
         run.entries.update(moved)
         await run.save()
@@ -366,12 +359,11 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
         consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
         spec = sync.spec.prune
         recorded = await job.world.listing.recorded_by_others(sync, going=found)
-        moved = await job.world.listing.perhaps_moved(sync, going=found, discovery=job.discovery)
         removal = Removal(
             owner=job.world.listing.owner_of(sync),
             remover=job.remover,
             see=job.see_doomed,
-            listed_elsewhere=lambda item: item in moved or bool(job.others.get(item)),
+            listed_elsewhere=lambda item: bool(job.others.get(item)),
             spec=PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
             own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
             live_uids=frozenset(run.entries[item].uid for item in state.objects if item in run.entries) - {""},
@@ -382,6 +374,7 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
             now_s=job.now_s,
             declared=declared_beside(found, state=state, entries=run.entries).union(job.others, recorded),
             plural_of=job.discovery.plural_of,
+            in_doubt=await job.world.listing.in_doubt(sync, going=found, discovery=job.discovery),
         )
         pruned = await remove_unlisted(removal, found, memory=memory, total=len(run.entries))
         await _drop(job, run, pruned.dropped)

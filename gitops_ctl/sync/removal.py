@@ -29,7 +29,7 @@ class Removal:
         own: the Sync's ServiceAccount, for the order.
         waits: entries that are part of the set and go in a later pass.
         delay_s: how long no document of the set must have been there, counted up to `now_s`.
-        declared, plural_of: as in `PruneFacts`.
+        declared, plural_of, in_doubt: as in `PruneFacts`.
     """
 
     owner: OwnerId
@@ -46,6 +46,7 @@ class Removal:
     now_s: float = 0.0
     declared: Collection[ObjectId] = ()
     plural_of: Callable[[GroupKind], str] = lambda _kind: ""
+    in_doubt: Collection[ObjectId] = ()
 
 
 @dataclass(slots=True)
@@ -109,6 +110,7 @@ def _facts(removal: Removal) -> PruneFacts:
         removal.spec.enabled,
         removal.declared,
         removal.plural_of,
+        removal.in_doubt,
     )
 
 

@@ -264,7 +264,7 @@ async def test_R09_deleting_a_unit_follows_its_policy_also_with_a_broken_source(
     site.push(site.config_maps(3))
     await site.sync(deletionPolicy=policy, prune={"enabled": True, "allowEmpty": True, "maxPercent": 100})
     await site.until_ready()
-    site.revisions.withdraw(next(iter(site.revisions._revisions)))
+    site.revisions.withdraw(next(iter(site.revisions._revisions)), reason="SourceNotAccepted")
     await site.admin.delete(site.sync_path())
 
     async def gone() -> bool:
