@@ -1,7 +1,7 @@
 """How a cluster is reached: address, TLS and a credential that can be read again (gitops.md, section 23.3).
 
-The official client reads kubeconfigs and the files of a pod; it is imported here only, and only when it is needed, because
-that takes half a second.  Three sources: a person's kubeconfig, the pod that we run in, and the kubeconfig of a remote
+The official client reads the credentials of a kubeconfig and of a pod; it is imported here only, and only when it is needed,
+because that takes half a second.  Three sources: a person's kubeconfig, the pod that we run in, and the kubeconfig of a remote
 cluster, which comes from a Secret and therefore may start no program and name no file of our machine.
 """
 
@@ -13,34 +13,32 @@ import importlib
 import math
 import os
 import ssl
-from collections.abc import Awaitable, Callable
-from contextlib import ExitStack
+from collections.abc import Awaitable, Callable, Mapping
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
-
-import yaml
 
 from gitops_ctl.core.clock import Clock, SystemClock, from_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import cut
 from gitops_ctl.core.errors import BlockedError, Refused
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, objects_at, text_at
 from gitops_ctl.core.linux import memory_file
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.kube.exec_credential import EXEC_LIMIT_S, run_exec_plugin
+from gitops_ctl.kube.kubeconfig import DATA_FIELDS, Chosen, Section, of_files, of_secret, proxy_of, refused
 
-KUBECONFIG_LIMIT_BYTES: Final = 1024 * 1024
 TOKEN_PERIOD_S: Final = 60.0
-"""A pod's token is read again this often; the kubelet replaces it about hourly."""
+"""A token in a file is read again this often; the kubelet replaces that of a pod about hourly."""
 
 _CLIENT: Final = "kubernetes.aio.client"
 _KUBECONFIG: Final = "kubernetes.aio.config.kube_config"
 _POD: Final = "kubernetes.aio.config.incluster_config"
 
-_DATA_FIELDS: Final = ("client-certificate", "client-key", "certificate-authority")
-_FILE_FIELDS: Final = (*_DATA_FIELDS, "tokenFile")
+_EXEC_EXTENSION: Final = "client.authentication.k8s.io/exec"
 
 
 class Credentials:
@@ -94,33 +92,33 @@ class ClusterConfig:
 async def load_cluster(
     kubeconfig: Path | None, context: str | None = None, *, allow_exec: bool, clock: Clock | None = None
 ) -> ClusterConfig:
-    """The cluster of a kubeconfig, of the pod that we run in, or of `KUBECONFIG` and `~/.kube/config`, in this order.
+    """The cluster of `kubeconfig`, of `KUBECONFIG`, of `~/.kube/config`, or of the pod that we run in: the order of kubectl.
 
     Raises:
-        Refused: the kubeconfig is broken, or needs a program and `allow_exec` is False.
-        BlockedError: there is no kubeconfig, a named file is missing, or the plug-in failed.
+        Refused: the kubeconfig is broken, asks for what we cannot do, or needs a program and `allow_exec` is False.
+        BlockedError: there is no kubeconfig, or the plug-in failed.
     """
-    if kubeconfig is None and context is None and os.environ.get("KUBERNETES_SERVICE_HOST"):
+    named = str(kubeconfig or os.environ.get("KUBECONFIG", ""))
+    names = named or "~/.kube/config"
+    paths = _existing(names)
+    if not paths:
+        if named or context or not os.environ.get("KUBERNETES_SERVICE_HOST"):
+            raise _unreachable(f"no kubeconfig at {names}")
         return await _in_cluster(clock or SystemClock())
-    names = _kubeconfig_names(kubeconfig)
     try:
-        merged = (await _library(_KUBECONFIG)).KubeConfigMerger(names).config
-        return await _from_node(merged, context, allow_exec=allow_exec, clock=clock or SystemClock())
+        return await _of_person(of_files(paths, context=context), allow_exec=allow_exec, clock=clock or SystemClock())
     except Exception as error:
         raise _translated(error, where=names) from error
+
+
+def _existing(names: str) -> list[Path]:
+    """Of paths that are separated as in `KUBECONFIG`.  Not by pathlib, which raises for a user without a usable home."""
+    return [Path(name) for name in map(os.path.expanduser, names.split(os.pathsep)) if os.path.isfile(name)]
 
 
 async def _library(name: str) -> Any:
     """A module of the official client, imported in a thread: that takes half a second, and the loop has renewals to send."""
     return await asyncio.to_thread(importlib.import_module, name)
-
-
-def _kubeconfig_names(kubeconfig: Path | None) -> str:
-    """One or more paths, separated as in `KUBECONFIG`."""
-    names = str(kubeconfig) if kubeconfig else os.environ.get("KUBECONFIG", "") or str(Path.home() / ".kube" / "config")
-    if not any(Path(name).is_file() for name in names.split(os.pathsep)):
-        raise _unreachable(f"no kubeconfig at {names}")
-    return names
 
 
 async def load_remote_cluster(kubeconfig: bytes) -> ClusterConfig:
@@ -131,75 +129,65 @@ async def load_remote_cluster(kubeconfig: bytes) -> ClusterConfig:
     """
     where = "the kubeconfig of the Secret"
     try:
-        tree = parse_kubeconfig(kubeconfig)
-        _require_self_contained(tree)
-        node = (await _library(_KUBECONFIG)).ConfigNode("kubeconfig", tree)
-        config = await _from_node(node, None, allow_exec=False, clock=SystemClock())
+        config = await _build(of_secret(kubeconfig), environment={})
     except Exception as error:
         raise _translated(error, where=where) from error
     if config.tls is None:
-        raise _refused(f"{where} names {config.host}, which is not https", hint="use an https address")
+        host = cut(redact_text(config.host), limit=300)
+        raise refused(f"{where} names {host}, which is not https", hint="use an https address")
     return config
 
 
-def parse_kubeconfig(data: bytes) -> dict[str, Any]:
-    """The tree of a kubeconfig; `Any` because the library's loader takes it.
-
-    Raises:
-        Refused: too large, no YAML, or no mapping.
-    """
-    if len(data) > KUBECONFIG_LIMIT_BYTES:
-        raise _refused(f"the kubeconfig is larger than {KUBECONFIG_LIMIT_BYTES} bytes")
-    try:
-        tree = yaml.CSafeLoader(data).get_single_data()
-    except (yaml.YAMLError, ValueError) as error:
-        raise _refused("the kubeconfig is no YAML") from error
-    if not isinstance(tree, dict):
-        raise _refused("the kubeconfig is no mapping")
-    return tree
-
-
-def _require_self_contained(tree: dict[str, Any]) -> None:
-    for kind, member in (("users", "user"), ("clusters", "cluster")):
-        for item in tree.get(kind) or ():
-            section = item.get(member) if isinstance(item, dict) else None
-            for name in section if isinstance(section, dict) else ():
-                if name in ("exec", "auth-provider"):
-                    raise _refused(
-                        f"{kind} entry {item.get('name')!r} uses {name}", hint="use a token or a certificate"
-                    )
-                if name in _FILE_FIELDS:
-                    raise _refused(f"{kind} entry {item.get('name')!r} names a file ({name})", hint="embed its content")
-
-
-async def _from_node(node: Any, context: str | None, *, allow_exec: bool, clock: Clock) -> ClusterConfig:
-    """From the library's tree of a kubeconfig; sections are changed in place, so that its loader sees no program."""
-    name = context or node["current-context"]
-    chosen = node["contexts"].get_with_name(name)["context"]
-    cluster = node["clusters"].get_with_name(chosen["cluster"])["cluster"]
-    user = _user_of(node, chosen)
-    if cluster.value.get("insecure-skip-tls-verify"):
-        raise _refused("insecure-skip-tls-verify is not supported", hint="give certificate-authority-data")
-    if "auth-provider" in user and not allow_exec:
-        raise _refused("auth-provider is not allowed here", hint="use a token or a certificate")
+async def _of_person(chosen: Chosen, *, allow_exec: bool, clock: Clock) -> ClusterConfig:
+    """We run the plug-in and read the token file ourselves; the library's loader sees neither."""
+    user = dict(chosen.user)
     plugin: JsonObject | None = user.pop("exec", None)
-    if plugin is None:
-        return await _build(node, name, cluster.value, user)
-    if not allow_exec:
-        raise _refused(
+    if not allow_exec and "auth-provider" in user:
+        raise refused("auth-provider is not allowed here", hint="use a token or a certificate")
+    if not allow_exec and plugin is not None:
+        raise refused(
             f"the kubeconfig starts {text_at(plugin, 'command')!r}, which is not allowed here",
             hint="use a token or a certificate",
         )
-    status = await run_exec_plugin(plugin)
-    user.update(_exec_user(status))
-    config = await _build(node, name, cluster.value, user)
-    return _with_exec_renewal(config, plugin, status, clock)
+    if token_file := user.pop("tokenFile", None):
+        config = await _build(replace(chosen, user=user), environment=os.environ)
+        return replace(config, credentials=_token_of(Path(token_file), clock))
+    # As for kubectl, a credential in the section itself comes before the plug-in.
+    if plugin is None or user.keys() & {"token", "username", "client-certificate", "client-certificate-data"}:
+        return await _build(replace(chosen, user=user), environment=os.environ)
+    cluster = _cluster_info(chosen.cluster) if plugin.get("provideClusterInfo") else None
+    run = partial(run_exec_plugin, plugin, cluster=cluster)
+    status = await run()
+    config = await _build(replace(chosen, user=_exec_user(status)), environment=os.environ)
+    return _with_exec_renewal(config, run, status, clock)
 
 
-def _user_of(node: Any, chosen: Any) -> dict[str, Any]:
-    name = chosen.safe_get("user")
-    found = node["users"].get_with_name(name, safe=True) if name and node.safe_get("users") else None
-    return found["user"].value if found and found.safe_get("user") else {}
+def _token_of(path: Path, clock: Clock) -> Credentials:
+    def header() -> str:
+        if not (token := path.read_text().strip()):
+            raise ValueError(f"{path} is empty")
+        return f"Bearer {token}"
+
+    async def read() -> str:
+        with suppress(OSError, ValueError):  # it is being replaced, and the last one may still be good
+            return header()
+        return credentials.authorization
+
+    credentials = Credentials(header(), read=read, period_s=TOKEN_PERIOD_S, due_s=clock.boot_s() + TOKEN_PERIOD_S)
+    return credentials
+
+
+def _cluster_info(cluster: Section) -> JsonObject:
+    """What a plug-in with `provideClusterInfo` is told."""
+    told = ("server", "tls-server-name", "certificate-authority-data", "proxy-url", "disable-compression")
+    info: dict[str, JsonValue] = {name: cluster[name] for name in told if name in cluster}
+    if "certificate-authority" in cluster and "certificate-authority-data" not in cluster:
+        authorities = Path(cluster["certificate-authority"]).read_bytes()
+        info["certificate-authority-data"] = base64.b64encode(authorities).decode()
+    for extension in objects_at(cluster, "extensions"):
+        if text_at(extension, "name") == _EXEC_EXTENSION:
+            info["config"] = extension.get("extension")
+    return info
 
 
 def _exec_user(status: JsonObject) -> dict[str, str]:
@@ -210,9 +198,11 @@ def _exec_user(status: JsonObject) -> dict[str, str]:
     return user
 
 
-def _with_exec_renewal(config: ClusterConfig, plugin: JsonObject, status: JsonObject, clock: Clock) -> ClusterConfig:
+def _with_exec_renewal(
+    config: ClusterConfig, run: Callable[[], Awaitable[JsonObject]], status: JsonObject, clock: Clock
+) -> ClusterConfig:
     async def read() -> str:
-        return f"Bearer {text_at(await run_exec_plugin(plugin), 'token')}"
+        return f"Bearer {text_at(await run(), 'token')}"
 
     if not text_at(status, "token"):
         return config
@@ -228,19 +218,23 @@ def _seconds_until(moment: str, now: datetime) -> float:
     return max(TOKEN_PERIOD_S, (from_rfc3339(moment) - now).total_seconds() - TOKEN_PERIOD_S)
 
 
-async def _build(node: Any, context: str, cluster: dict[str, Any], user: dict[str, Any]) -> ClusterConfig:
+async def _build(chosen: Chosen, *, environment: Mapping[str, str]) -> ClusterConfig:
+    """`environment` is where a proxy may be named."""
+    proxy = proxy_of(chosen.cluster, environment=environment)
     library = await _library(_KUBECONFIG)
+    cluster, user = dict(chosen.cluster), dict(chosen.user)
     with ExitStack() as files:
         # The library would write keys to a disk, leave them there until the process ends, and remember them.
         for section in (cluster, user):
-            for name in _DATA_FIELDS:
+            for name in DATA_FIELDS:
                 if data := section.pop(f"{name}-data", None):
                     section[name] = files.enter_context(memory_file(base64.b64decode(data, validate=False)))
-        loader = library.KubeConfigLoader(node, active_context=context, config_base_path=None)
+        sections = {"cluster": cluster, "user": user, "context": {"cluster": "chosen", "user": "chosen"}}
+        tree = {f"{member}s": [{"name": "chosen", member: section}] for member, section in sections.items()}
         loaded = (await _library(_CLIENT)).Configuration()
         async with asyncio.timeout(EXEC_LIMIT_S):
-            await loader.load_and_set(loaded)
-        return _config_of(loaded)
+            await library.KubeConfigLoader(tree, active_context="chosen").load_and_set(loaded)
+        return replace(_config_of(loaded), proxy=proxy)
 
 
 def _config_of(loaded: Any) -> ClusterConfig:
@@ -252,10 +246,15 @@ def _config_of(loaded: Any) -> ClusterConfig:
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         if loaded.cert_file:
-            context.load_cert_chain(loaded.cert_file, loaded.key_file)
+            context.load_cert_chain(loaded.cert_file, loaded.key_file, password=_no_password)
     trusted = hashlib.sha256(Path(loaded.ssl_ca_cert).read_bytes().strip()).hexdigest() if loaded.ssl_ca_cert else ""
     credentials = Credentials(_authorization(loaded))
-    return ClusterConfig(host, context, credentials, loaded.tls_server_name or None, loaded.proxy or None, trusted)
+    return ClusterConfig(host, context, credentials, loaded.tls_server_name or None, authorities=trusted)
+
+
+def _no_password() -> str:
+    """Without this OpenSSL asks at the terminal, and the loop stands still until somebody answers."""
+    raise refused("the client key is encrypted", hint="give a key without a passphrase")
 
 
 def _authorization(loaded: Any) -> str:
@@ -291,12 +290,8 @@ def _translated(error: Exception, *, where: str) -> Exception:
         return _unreachable(f"{where}: no credential within {EXEC_LIMIT_S:g} s")
     text = cut(redact_text(str(error).partition("{")[0].strip()) or type(error).__name__, limit=300)
     if isinstance(error, (ssl.SSLError, binascii.Error)):
-        return _refused(f"{where}: certificate or key cannot be read")
-    return _refused(f"{where}: {text}")
-
-
-def _refused(message: str, *, hint: str = "") -> Refused:
-    return Refused(message, code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint)
+        return refused(f"{where}: certificate or key cannot be read")
+    return refused(f"{where}: {text}")
 
 
 def _unreachable(message: str) -> BlockedError:

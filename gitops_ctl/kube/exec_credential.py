@@ -1,6 +1,7 @@
 """Credentials from an exec plug-in of a kubeconfig (client.authentication.k8s.io).
 
 We run the program ourselves: the client library waits without a limit and blocks when the plug-in fills its error stream.
+As with kubectl, that stream is ours, so that a person sees what a login asks for.
 Only the command line tool may get here; the manager refuses such kubeconfigs.
 """
 
@@ -9,64 +10,81 @@ import contextlib
 import json
 import os
 import signal
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import cut
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, list_at, object_at, objects_at, text_at
-from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.linux import memory_file
 
 EXEC_LIMIT_S: Final = 30.0
+LOGIN_LIMIT_S: Final = 300.0
+"""At a terminal, where a person may have to log in first."""
+
 OUTPUT_LIMIT_BYTES: Final = 1024 * 1024
 
 
-async def run_exec_plugin(spec: JsonObject, *, limit_s: float = EXEC_LIMIT_S) -> JsonObject:
+async def run_exec_plugin(
+    spec: JsonObject, *, cluster: JsonObject | None = None, limit_s: float | None = None
+) -> JsonObject:
     """The `status` of the ExecCredential that the plug-in prints: `token`, or certificate and key, and when it expires.
 
-    The program runs in a process group of its own, which is killed when the limit is over.
+    Args:
+        cluster: what the plug-in is told about the cluster.
+        limit_s: instead of 30 s, and of five minutes at a terminal.
 
     Raises:
-        BlockedError: the program is missing, failed, took longer than `limit_s`, or printed no credential.
+        BlockedError: the program is missing, needs a terminal, failed, took too long, or printed no credential.
         Refused: the section names no command.
     """
     command = [text_at(spec, "command"), *(str(argument) for argument in list_at(spec, "args"))]
     if not command[0]:
         raise Refused("the exec section names no command", code=ErrorCode.CLUSTER_UNREACHABLE)
+    mode = text_at(spec, "interactiveMode")
+    interactive = mode != "Never" and os.isatty(0)
+    if mode == "Always" and not interactive:
+        raise _failed(f"{command[0]} needs a terminal (interactiveMode: Always)")
+    environment = _environment(spec, {"interactive": interactive, **({"cluster": cluster} if cluster else {})})
+    # No pipe: its end would not come while a helper that the plug-in left behind holds it.
+    with memory_file(b"") as path, Path(path).open("r+b") as out:  # noqa: ASYNC230  it is memory
+        await _run(command, environment=environment, out=out.fileno(), interactive=interactive, limit_s=limit_s)
+        out.seek(0)
+        printed = out.read(OUTPUT_LIMIT_BYTES + 1)
+    return _status_of(printed, command=command[0], api_version=text_at(spec, "apiVersion"))
+
+
+async def _run(
+    command: list[str], *, environment: dict[str, str], out: int, interactive: bool, limit_s: float | None
+) -> None:
+    """At a terminal the program shares our session, to ask there; else it has its own, which is killed whole at the limit."""
+    attended = interactive or os.isatty(2)
+    limit_s = limit_s or (LOGIN_LIMIT_S if attended else EXEC_LIMIT_S)
+    stdin = None if interactive else asyncio.subprocess.DEVNULL
     try:
         process = await asyncio.create_subprocess_exec(
-            *command,
-            env=_environment(spec),
-            stdin=asyncio.subprocess.DEVNULL,
-            stdout=asyncio.subprocess.PIPE,
-            stderr=asyncio.subprocess.PIPE,
-            start_new_session=True,
+            *command, env=environment, stdin=stdin, stdout=out, start_new_session=not attended
         )
     except OSError as error:
         raise _failed(f"{command[0]} cannot be started: {error.strerror}") from error
     try:
         async with asyncio.timeout(limit_s):
-            out, err = await process.communicate()
+            await process.wait()
     except TimeoutError as error:
         raise _failed(f"{command[0]} gave no credential within {limit_s:g} s") from error
     finally:
-        with contextlib.suppress(ProcessLookupError):
-            os.killpg(process.pid, signal.SIGKILL)
-        await process.wait()
+        if process.returncode is None:
+            with contextlib.suppress(ProcessLookupError):
+                (os.kill if attended else os.killpg)(process.pid, signal.SIGKILL)
+            await process.wait()
     if process.returncode != 0:
-        text = cut(redact_text(err.decode(errors="replace").strip()), limit=300)
-        raise _failed(f"{command[0]} ended with {process.returncode}: {text}")
-    return _status_of(out, command=command[0], api_version=text_at(spec, "apiVersion"))
+        raise _failed(f"{command[0]} ended with {process.returncode}")
 
 
-def _environment(spec: JsonObject) -> dict[str, str]:
-    request = {
-        "apiVersion": text_at(spec, "apiVersion"),
-        "kind": "ExecCredential",
-        "spec": {"interactive": False},
-    }
+def _environment(spec: JsonObject, asked: JsonObject) -> dict[str, str]:
+    request = {"apiVersion": text_at(spec, "apiVersion"), "kind": "ExecCredential", "spec": asked}
     own = {text_at(item, "name"): text_at(item, "value") for item in objects_at(spec, "env") if text_at(item, "name")}
-    return {**os.environ, **own, "KUBERNETES_EXEC_INFO": json.dumps(request)}
+    return {**os.environ, **own, "KUBERNETES_EXEC_INFO": json.dumps(request, default=str)}
 
 
 def _status_of(out: bytes, *, command: str, api_version: str) -> JsonObject:

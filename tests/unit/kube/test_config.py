@@ -11,10 +11,12 @@ from typing import Any
 
 import pytest
 import yaml
+from cryptography.hazmat.primitives import serialization
 
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.kube.config import ClusterConfig, load_cluster, load_remote_cluster
 from gitops_ctl.kube.exec_credential import run_exec_plugin
+from gitops_ctl.kube.kubeconfig import proxy_of
 from tests.support.kube_clock import JumpingClock
 from tests.support.kube_pki import a_certificate
 
@@ -216,6 +218,8 @@ async def test_in_a_pod_the_token_is_read_again_by_the_boot_clock(
     certificate, _ = a_certificate("ca")
     (tmp_path / "token").write_text("first")
     (tmp_path / "ca.crt").write_bytes(certificate)
+    monkeypatch.delenv("KUBECONFIG", raising=False)
+    monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "2001:db8::1")
     monkeypatch.setenv("KUBERNETES_SERVICE_PORT", "443")
     files = "kubernetes.aio.config.incluster_config"
@@ -240,3 +244,176 @@ def test_the_client_library_is_not_imported_before_it_is_needed() -> None:
         return out
 
     assert asyncio.run(run()).strip() == b"False"
+
+
+@pytest.mark.parametrize(
+    ("text", "said"),
+    [
+        ("a: &a [x]\nusers: [{name: *a, user: {exec: {}}}]", "alias"),
+        ("%TAG ! tag:example.net,2026:\n---\na: b", "directive"),
+        ("a: !!int 1:1", "tag"),
+        ("- " * 450_000 + "x", "nested"),
+        ("[" * 100 + "]" * 100, "nested"),
+        ("a: [" + "b," * 100_000 + "]", "too many"),
+        ("current-context: 1" + ":1" * 100_000, "no context '1:1:1"),
+        ("users: [{name: [a], user: {exec: {}}}]", "not a name"),
+        ("users: [{name: a, user: {token: [b]}}]", "token of the user 'a' is no text"),
+    ],
+    ids=["alias", "directive", "tag", "blocks", "brackets", "entries", "base 60", "name", "token"],
+)
+async def test_a_kubeconfig_of_a_secret_cannot_make_much_work_of_few_bytes(text: str, said: str) -> None:
+    with pytest.raises(Refused, match=said) as caught:
+        await load_remote_cluster(text.encode())
+    assert len(caught.value.message) < 300
+
+
+async def test_nobody_is_asked_for_the_passphrase_of_a_key() -> None:
+    certificate, key = a_certificate("client")
+    locked = serialization.load_pem_private_key(key, None).private_bytes(
+        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(b"x")
+    )
+    pair = {"client-certificate-data": certificate, "client-key-data": locked}
+    user = {name: base64.b64encode(data).decode() for name, data in pair.items()}
+    with pytest.raises(Refused, match="encrypted"):
+        await load_remote_cluster(yaml.dump(a_kubeconfig(user=user)).encode())
+
+
+async def test_of_several_files_the_first_that_says_something_wins_also_in_a_pod(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    production = {
+        **a_kubeconfig(user={"token": "other"}),
+        "current-context": "production",
+        "contexts": [{"name": "production", "context": {"cluster": "p", "user": "u"}}],
+        "clusters": [{"name": "p", "cluster": {"server": "https://192.0.2.9"}}],
+    }
+    files = {"empty": "", "unset": 'current-context: ""', "lab": yaml.dump(a_kubeconfig()), "p": yaml.dump(production)}
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    monkeypatch.setenv("KUBECONFIG", os.pathsep.join(str(tmp_path / name) for name in ("missing", *files)))
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "192.0.2.7")
+    config = await load_cluster(None, allow_exec=False)
+    assert (config.host, config.credentials.authorization) == ("https://192.0.2.1:6443", "Bearer s3cr3t")
+
+
+async def test_the_kubeconfig_at_home_comes_before_the_pod(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / ".kube").mkdir()
+    (tmp_path / ".kube" / "config").write_text(yaml.dump(a_kubeconfig()))
+    monkeypatch.setenv("HOME", str(tmp_path))
+    monkeypatch.delenv("KUBECONFIG", raising=False)
+    monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "192.0.2.7")
+    assert (await load_cluster(None, allow_exec=False)).host == "https://192.0.2.1:6443"
+
+
+@pytest.mark.parametrize(
+    "member",
+    [
+        {"as": "reader"},
+        {"as-uid": "7"},
+        {"as-groups": ["readers"]},
+        {"as-user-extra": {"scopes": ["read"]}},
+        {"auth-provider": {"name": "azure"}},
+    ],
+    ids=lambda member: next(iter(member)),
+)
+async def test_a_user_who_would_be_somebody_else_for_kubectl_is_refused(tmp_path: Path, member: dict[str, Any]) -> None:
+    path = written(tmp_path, a_kubeconfig(user={"token": "s3cr3t", **member}))
+    with pytest.raises(Refused, match=next(iter(member))):
+        await load_cluster(path, allow_exec=True)
+    with pytest.raises(Refused, match=next(iter(member))):
+        await load_remote_cluster(path.read_bytes())
+
+
+async def test_empty_members_say_nothing_and_a_token_comes_before_the_plugin(tmp_path: Path) -> None:
+    user = {"token": "s3cr3t", "as-user-extra": {}, "as": None, "exec": {"command": "/no-such-program"}}
+    config = await load_cluster(written(tmp_path, a_kubeconfig(user=user)), allow_exec=True)
+    assert config.credentials.authorization == "Bearer s3cr3t"
+
+
+async def test_a_token_file_is_read_again_and_the_last_token_outlasts_its_absence(tmp_path: Path) -> None:
+    (tmp_path / "token").write_text("first\n")
+    credentials = (
+        await load_cluster(written(tmp_path, a_kubeconfig(user={"tokenFile": "token"})), allow_exec=False)
+    ).credentials
+    (tmp_path / "token").write_text("second\n")
+    await credentials.renew(now_s=0.0, seen="Bearer first")
+    assert credentials.authorization == "Bearer second"
+    (tmp_path / "token").unlink()
+    await credentials.renew(now_s=0.0, seen="Bearer second")
+    assert credentials.authorization == "Bearer second"
+
+
+def a_script(tmp_path: Path, lines: str) -> dict[str, Any]:
+    answer = json.dumps({"apiVersion": API, "kind": "ExecCredential", "status": {"token": "t"}})
+    (tmp_path / "login").write_text(f"#!/bin/sh\ncd {tmp_path}\n{lines}\necho '{answer}'\n")
+    (tmp_path / "login").chmod(0o755)
+    return {"apiVersion": API, "command": "./login"}
+
+
+async def test_a_plugin_is_found_beside_its_kubeconfig_is_told_the_cluster_and_is_heard(
+    tmp_path: Path, capfd: pytest.CaptureFixture[str]
+) -> None:
+    plugin = a_script(tmp_path, 'echo "$KUBERNETES_EXEC_INFO" > info; echo "enter the code ABCD" >&2')
+    extensions = [{"name": "client.authentication.k8s.io/exec", "extension": {"audience": "lab"}}]
+    tree = a_kubeconfig(user={"exec": {**plugin, "provideClusterInfo": True}}, cluster={"extensions": extensions})
+    await load_cluster(written(tmp_path, tree), allow_exec=True)
+    told = json.loads((tmp_path / "info").read_text())["spec"]["cluster"]
+    assert told == {"server": "https://192.0.2.1:6443", "config": {"audience": "lab"}}
+    assert "ABCD" in capfd.readouterr().err
+
+
+async def test_a_helper_that_a_plugin_leaves_behind_is_not_waited_for(tmp_path: Path) -> None:
+    plugin = {**a_script(tmp_path, "tail -f /dev/null & echo $! > pid"), "command": str(tmp_path / "login")}
+    try:
+        assert await run_exec_plugin(plugin) == {"token": "t"}
+    finally:
+        os.kill(int((tmp_path / "pid").read_text()), 9)
+
+
+@pytest.mark.parametrize(
+    ("mode", "terminal", "told"), [("Always", True, True), ("Never", True, False), ("", False, False)]
+)
+async def test_a_plugin_may_ask_at_a_terminal_unless_its_section_says_never(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, mode: str, terminal: bool, told: bool
+) -> None:
+    monkeypatch.setattr("os.isatty", lambda _: terminal)
+    plugin = a_script(tmp_path, 'echo "$KUBERNETES_EXEC_INFO" > info')
+    await run_exec_plugin({**plugin, "command": str(tmp_path / "login"), "interactiveMode": mode})
+    assert json.loads((tmp_path / "info").read_text())["spec"] == {"interactive": told}
+
+
+@pytest.mark.parametrize(
+    ("server", "no_proxy", "is_direct"),
+    [
+        ("https://api.example.net", "", False),
+        ("https://api.example.net", "other.example.net,ample.net,api.example.net:8443", False),
+        ("https://api.example.net", "a, .example.net", True),
+        ("https://api.example.net", "*.example.net", True),
+        ("https://api.example.net:6443", "api.example.net:6443", True),
+        ("https://api.example.net", "*", True),
+        ("https://192.0.2.1", "192.0.2.0/24", True),
+        ("https://[2001:db8::1]", "192.0.2.0/24", False),
+        ("https://127.0.0.1:6443", "", True),
+        ("https://localhost", "", True),
+        ("http://api.example.net", "", True),
+    ],
+)
+def test_the_proxy_of_the_environment_is_used_as_kubectl_does(server: str, no_proxy: str, is_direct: bool) -> None:
+    environment = {"HTTPS_PROXY": "proxy.example.net:3128", "no_proxy": no_proxy}
+    assert proxy_of({"server": server}, environment=environment) == (
+        None if is_direct else "http://proxy.example.net:3128"
+    )
+
+
+async def test_the_proxy_of_the_environment_is_for_files_only_and_must_speak_http(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("HTTPS_PROXY", "http://proxy.example.net:3128")
+    monkeypatch.setenv("NO_PROXY", "example.net")
+    path = written(tmp_path, a_kubeconfig())
+    assert (await load_cluster(path, allow_exec=True)).proxy == "http://proxy.example.net:3128"
+    assert (await load_remote_cluster(path.read_bytes())).proxy is None
+    with pytest.raises(Refused, match="socks5"):
+        await load_cluster(
+            written(tmp_path, a_kubeconfig(cluster={"proxy-url": "socks5://192.0.2.3"})), allow_exec=True
+        )
