@@ -1,8 +1,8 @@
 """What an answer of the API server means for us.  Pure: status and body in, one of our errors out.
 
 The table behind `classify` was verified on a real server.  Three traps: a wrong field in an apply comes back as 500 and is
-final (S05); a kind that is not served answers 404 in plain text, not with a `Status`; 409 and 422 have several meanings,
-which only `details.causes` tells apart.
+final (S05); a kind that is not served answers 404 in plain text, or in a built-in group with a `Status` that names no object;
+409 and 422 have several meanings, which only `details.causes` tells apart.
 """
 
 import json
@@ -31,6 +31,10 @@ from gitops_ctl.core.redact import redact_text
 MESSAGE_LIMIT: Final = 1000
 """Characters of a server's text that we pass on."""
 
+RETRY_AFTER_LIMIT_S: Final = 300.0
+"""The longest wait that a server can ask for: that of the work queue."""
+
+_NO_RESOURCE = "the server could not find the requested resource"
 _CONFLICT_MANAGER = re.compile(r'conflict with "([^"]*)"')
 _UNKNOWN = re.compile(r'unknown field "([^"]+)"')
 _IMMUTABLE = re.compile(
@@ -146,7 +150,8 @@ def classify(status: int, body: bytes, *, subject: str = "", retry_after_s: floa
         status: HTTP code, or the `code` of an ERROR event.
         body: the whole answer; a `Status` object or plain text.
         subject: what was asked, for people: verb and path.
-        retry_after_s: of the header `Retry-After`; `details.retryAfterSeconds` counts as well, the longer one wins.
+        retry_after_s: of the header `Retry-After`; `details.retryAfterSeconds` counts as well, the longer one wins,
+            up to five minutes.
     """
     tree = _status_of(body)
     wait_s = _longer(retry_after_s, int_at(tree, "details", "retryAfterSeconds"))
@@ -203,9 +208,9 @@ def _message(status: int, answer: JsonObject, body: bytes, *, subject: str) -> s
 
 
 def _longer(header_s: float | None, detail_s: int) -> float | None:
-    if header_s is None:
-        return float(detail_s) if detail_s > 0 else None
-    return max(header_s, float(detail_s))
+    if header_s is None and detail_s <= 0:
+        return None
+    return float(min(max(header_s or 0.0, detail_s), RETRY_AFTER_LIMIT_S))
 
 
 def _failed(answer: _Answer) -> GitopsError:
@@ -219,7 +224,19 @@ def _failed(answer: _Answer) -> GitopsError:
 
 
 def _unexpected(answer: _Answer) -> GitopsError:
-    return InternalError(f"unexpected answer {answer.status}: {answer.message}", subject=answer.subject)
+    if answer.status < 300:
+        return InternalError(f"unexpected answer {answer.status}: {answer.message}", subject=answer.subject)
+    # Without its text: that is a page for a browser, perhaps with the state of a login in it.
+    return BlockedError(
+        f"something before the API server answered with HTTP status {answer.status}",
+        code=ErrorCode.CLUSTER_UNREACHABLE,
+        subject=answer.subject,
+        hint="look at the address in the kubeconfig, and at the proxy or load balancer on the way",
+    )
+
+
+def _not_passed_on(answer: _Answer) -> GitopsError:
+    return Unavailable(answer.message, subject=answer.subject, retry_after_s=answer.retry_after_s)
 
 
 def _refused(answer: _Answer) -> GitopsError:
@@ -250,7 +267,7 @@ def _forbidden(answer: _Answer) -> GitopsError:
 
 
 def _not_found(answer: _Answer) -> GitopsError:
-    if not answer.tree:
+    if not answer.tree or (answer.message.startswith(_NO_RESOURCE) and not text_at(answer.tree, "details", "name")):
         return KindNotServed(f"the server does not serve this kind ({answer.message})", subject=answer.subject)
     if text_at(answer.tree, "details", "kind") == "namespaces" and "/namespaces/" in answer.subject:
         return NamespaceMissing(answer.message, subject=answer.subject)
@@ -289,6 +306,7 @@ def _rate_limited(answer: _Answer) -> GitopsError:
 
 _BY_STATUS: Final[Mapping[int, Callable[[_Answer], GitopsError]]] = {
     **dict.fromkeys((400, 405, 406, 413, 415, 422), _refused),
+    **dict.fromkeys((408, 421), _not_passed_on),
     401: _unauthenticated,
     403: _forbidden,
     404: _not_found,

@@ -9,7 +9,8 @@ import asyncio
 import re
 import socket
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from types import TracebackType
 from typing import Final, Self
@@ -102,8 +103,17 @@ class Exchange:
     """The HTTP side of one client.  An async context manager; its sessions live that long."""
 
     def __init__(
-        self, config: ClusterConfig, *, component: str, clock: Clock, draw: Callable[[], float], limits: Limits
+        self,
+        config: ClusterConfig,
+        *,
+        component: str,
+        clock: Clock,
+        draw: Callable[[], float],
+        limits: Limits,
+        require: Callable[[], None] = lambda: None,
     ) -> None:
+        """`require` is called before each attempt of a write, and raises when there may be none."""
+        self._require = require
         self.config = config
         self.clock = clock
         self.draw = draw
@@ -161,11 +171,32 @@ class Exchange:
                 renewed = True
                 continue
             except TransientError as error:
-                if not call.safe or isinstance(error, Gone) or attempt >= self.limits.attempts:
+                if not call.safe or isinstance(error, Gone) or attempt >= self.limits.attempts or self._is_closed():
                     raise
+                if (error.retry_after_s or 0.0) > DELAY_CAP_S:
+                    raise  # a long wait is for the work queue, where it holds no worker
                 delay = retry_delay(attempt, retry_after_s=error.retry_after_s, draw=self.draw())
             attempt += 1
             await self.clock.sleep(delay)
+
+    def _is_closed(self) -> bool:
+        return self._requests is not None and self._requests.closed
+
+    @contextmanager
+    def _translating(self, call: Call) -> Iterator[None]:
+        """Our errors for those of the library, around one attempt; also when the client is closed before or under it."""
+        if self._is_closed():
+            raise Unavailable("the connection to the cluster was closed", subject=call.subject)
+        try:
+            yield
+        except (aiohttp.ClientError, TimeoutError, OSError) as error:
+            raise translated(error, call) from error
+        except (RuntimeError, asyncio.CancelledError) as error:
+            # Closing cancels the library's own look-up of the name, which looks like a cancellation of the caller.
+            task = asyncio.current_task()
+            if not self._is_closed() or (task is not None and task.cancelling()):
+                raise
+            raise translated(error, call) from error
 
     async def authorization(self) -> str:
         """The present `Authorization` header, read again when its time has come."""
@@ -179,12 +210,12 @@ class Exchange:
 
     async def _once(self, call: Call, authorization: str) -> bytes:
         async with self._slots:
+            if call.method != "GET":
+                self._require()  # only now: the wait for a slot, or since the last attempt, may have outlasted the right
             self.calls[call.verb, resource_of(call.path)] += 1
-            try:
+            with self._translating(call):
                 async with self._open(self._requests, call, authorization) as response:
                     data = await read_capped(response, limit_bytes=call.limit_bytes)
-            except (aiohttp.ClientError, TimeoutError, OSError) as error:
-                raise translated(error, call) from error
         if response.status < 300:
             return data
         raise answer_error(response, data, call)
@@ -202,7 +233,7 @@ class Exchange:
 
     async def _open_watch_once(self, call: Call, authorization: str) -> aiohttp.ClientResponse:
         self.calls[call.verb, resource_of(call.path)] += 1
-        try:
+        with self._translating(call):
             async with asyncio.timeout(call.timeout_s or self.limits.timeout_s):
                 response = await self._open(self._watches, call, authorization)
                 if response.status < 300:
@@ -211,8 +242,6 @@ class Exchange:
                     data = await read_capped(response, limit_bytes=call.limit_bytes)
                 finally:
                     response.release()
-        except (aiohttp.ClientError, TimeoutError, OSError) as error:
-            raise translated(error, call) from error
         raise answer_error(response, data, call)
 
     def _open(
@@ -285,10 +314,10 @@ def answer_error(response: aiohttp.ClientResponse, data: bytes, call: Call) -> G
     return ReplyLost(error.message, subject=call.subject, retry_after_s=error.retry_after_s)
 
 
-def translated(error: Exception, call: Call) -> TransientError:
+def translated(error: BaseException, call: Call) -> TransientError:
     """Ours for an error of the HTTP library.  The library's text is dropped: it may quote addresses and headers."""
     text = f"no answer ({type(error).__name__})"
-    if isinstance(error, (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError)):
+    if isinstance(error, (aiohttp.ClientConnectorError, aiohttp.ConnectionTimeoutError, aiohttp.ClientHttpProxyError)):
         return Unavailable(f"not reachable ({type(error).__name__})", subject=call.subject)
     if call.verb in ("get", "list", "watch"):
         return Unavailable(text, subject=call.subject)

@@ -92,7 +92,7 @@ _encode: Final = msgspec.json.Encoder().encode
 class KubeClient:
     """One cluster, one identity, and any number of impersonated accounts.  An async context manager."""
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  what a process may choose
         self,
         config: ClusterConfig,
         *,
@@ -101,8 +101,9 @@ class KubeClient:
         concurrency: int = 32,
         limits: Limits | None = None,
         draw: Callable[[], float] | None = None,
+        require: Callable[[], None] = lambda: None,
     ) -> None:
-        """`component` stands in the user agent, so that audit and metrics of the server tell our parts apart."""
+        """`component` stands in the user agent, for the server's audit; `require` can refuse each attempt of a write."""
         self._config = config
         self._exchange = Exchange(
             config,
@@ -110,6 +111,7 @@ class KubeClient:
             clock=clock or SystemClock(),
             draw=draw or random.SystemRandom().random,
             limits=limits or Limits(concurrency=concurrency),
+            require=require,
         )
 
     async def __aenter__(self) -> Self:

@@ -13,7 +13,7 @@ from types import TracebackType
 from typing import Final, Self
 
 from gitops_ctl.api.names import LABEL_OWNER
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Unavailable
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.kube.answers import KindNotServed
@@ -67,6 +67,7 @@ class LiveCluster:
         self._needs: dict[NamespacedName, frozenset[GroupVersionKind]] = {}
         self._notes: dict[ObjectId, _Note] = {}
         self._stack = AsyncExitStack()
+        self._is_closed = False
 
     async def __aenter__(self) -> Self:
         return self
@@ -74,6 +75,7 @@ class LiveCluster:
     async def __aexit__(
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
+        self._is_closed = True
         tasks = list(self._tasks.values())
         for task in tasks:
             task.cancel()
@@ -86,7 +88,7 @@ class LiveCluster:
         """Watch these kinds for a unit and stop watching what no unit needs; returns when each was read once or cannot be.
 
         Raises:
-            TransientError: discovery cannot be read.
+            TransientError: discovery cannot be read, or the cluster was closed meanwhile.
         """
         wanted = frozenset(kind for kind in kinds if kind.group_kind not in NEVER_WATCHED)
         self._needs[unit] = wanted
@@ -115,6 +117,8 @@ class LiveCluster:
             return
         except GitopsError:
             return  # its group cannot be seen now: the kind stays unseen, and the next pass asks again
+        if self._is_closed:
+            raise Unavailable("the connection to the cluster was closed")  # nobody would end an informer
         self._absent.discard(kind)
         self._served_as[kind] = resource.gvk
         if resource.gvk in self._informers:

@@ -53,8 +53,16 @@ class Clusters:
     """An async context manager; every cluster that was opened closes with it."""
 
     def __init__(
-        self, client: KubeClient, *, on_change: OnChange, on_lost: OnLost = lambda _: None, timing: Timing | None = None
+        self,
+        client: KubeClient,
+        *,
+        on_change: OnChange,
+        on_lost: OnLost = lambda _: None,
+        timing: Timing | None = None,
+        require: Callable[[], None] = lambda: None,
     ) -> None:
+        """`require` raises when the process may not write any more; the clients of remote clusters ask it."""
+        self._require = require
         self._client = client
         self._on_change, self._on_lost = on_change, on_lost
         self._timing = timing
@@ -159,7 +167,9 @@ class Clusters:
     async def _open(self, secret: SecretKey, data: str) -> _Remote:
         config = await self._config(secret, data)
         stack = AsyncExitStack()
-        client = await stack.enter_async_context(KubeClient(config, component="sync", clock=self._client.clock))
+        client = await stack.enter_async_context(
+            KubeClient(config, component="sync", clock=self._client.clock, require=self._require)
+        )
         cluster = LiveCluster(client, on_change=self._on_change, on_lost=self._on_lost, timing=self._timing)
         await stack.enter_async_context(cluster)
         return _Remote(data, cluster, stack)

@@ -76,7 +76,13 @@ class SyncRoom:
             workers=self._options.workers, tenant_of=lambda key: key.namespace, draw=self._options.draw
         )
         self.queue: AsyncQueue[NamespacedName] = AsyncQueue(queue, clock=client.clock)
-        self.clusters = Clusters(client, on_change=self._heard, on_lost=self._lost, timing=self._options.timing)
+        self.clusters = Clusters(
+            client,
+            on_change=self._heard,
+            on_lost=self._lost,
+            timing=self._options.timing,
+            require=self._options.require,
+        )
         self._world: World | None = None
 
     async def __aenter__(self) -> Self:

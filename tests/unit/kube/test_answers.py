@@ -45,6 +45,9 @@ def cause(field: str, message: str = "", reason: str = "FieldValueInvalid") -> d
         (404, b"404 page not found\n", KindNotServed),
         (404, answer(404, "NotFound", kind="configmaps", name="a"), NotFound),
         (404, answer(404, "NotFound", kind="namespaces", name="default"), NamespaceMissing),
+        (404, answer(404, "NotFound", "the server could not find the requested resource"), KindNotServed),
+        (408, b"", Unavailable),
+        (421, b"", Unavailable),
         (409, answer(409, "AlreadyExists"), AlreadyExists),
         (409, answer(409, "Conflict"), Conflict),
         (410, answer(410, "Expired"), Gone),
@@ -116,6 +119,22 @@ def test_S11_an_entry_of_a_version_that_is_gone_is_final_although_the_answer_is_
     error = classify(500, answer(500, "", text), subject=APPLY)
     assert isinstance(error, ServerRefused)
     assert error.dropped_version == "example.net/v1beta1"
+
+
+@pytest.mark.parametrize("code", [302, 307, 407, 431])
+def test_what_a_front_answers_is_no_bug_of_ours_and_is_not_quoted(code: int) -> None:
+    error = classify(code, b"<a href='/login?state=abc'>")
+    assert (type(error), error.reason) == (BlockedError, "ClusterUnreachable")
+    assert "login" not in error.message
+
+
+@pytest.mark.parametrize(
+    ("header_s", "detail_s"), [(86400.0, 0), (float("inf"), 0), (None, 10**400)], ids=["a day", "endless", "no float"]
+)
+def test_no_server_makes_us_wait_longer_than_five_minutes(header_s: float | None, detail_s: int) -> None:
+    error = classify(429, answer(429, retryAfterSeconds=detail_s), retry_after_s=header_s)
+    assert isinstance(error, RateLimited)
+    assert error.retry_after_s == 300.0
 
 
 def test_the_longer_of_header_and_details_is_the_wait() -> None:

@@ -14,8 +14,9 @@ import pytest
 
 from gitops_ctl.core.errors import Conflict, InternalError, NotFound, RateLimited, ReplyLost, Unavailable
 from gitops_ctl.kube.answers import Gone, KindNotServed, ServerRefused, Unauthenticated
-from gitops_ctl.kube.config import Credentials
+from gitops_ctl.kube.config import ClusterConfig, Credentials
 from gitops_ctl.kube.exchange import Limits, resource_of, retry_delay
+from gitops_ctl.kube.lease import LeadershipLost
 from gitops_ctl.kube.transport import KubeClient
 from tests.support.kube_clock import JumpingClock
 from tests.support.kube_server import KubeServer, hang, lose_reply, reply, status_object
@@ -318,3 +319,45 @@ async def test_no_more_requests_than_the_limit_are_in_flight(server: KubeServer)
 )
 def test_calls_are_counted_by_resource(path: str, resource: str) -> None:
     assert resource_of(path) == resource
+
+
+async def test_H11_a_long_wait_is_left_to_the_queue(
+    server: KubeServer, client: KubeClient, clock: JumpingClock
+) -> None:
+    server.on("PATCH", PATH, reply(429, status_object(429), headers={"Retry-After": "60"}))
+    with pytest.raises(RateLimited) as caught:
+        await client.apply(PATH, BODY, manager="m")
+    assert (caught.value.retry_after_s, clock.slept) == (60.0, [])
+
+
+async def test_H12_a_write_is_not_repeated_once_the_lease_is_lost(server: KubeServer, clock: JumpingClock) -> None:
+    def require() -> None:
+        if clock.slept:
+            raise LeadershipLost("lost during the wait")
+
+    server.on("PATCH", PATH, reply(429, status_object(429)), reply(200, BODY))
+    server.on("GET", PATH, reply(200, BODY))
+    async with KubeClient(server.config(), component="test", clock=clock, require=require) as client:
+        with pytest.raises(LeadershipLost):
+            await client.apply(PATH, BODY, manager="m")
+        assert await client.get(PATH) == BODY
+    assert server.count("PATCH", PATH) == 1
+
+
+async def test_a_client_that_is_closed_before_or_under_a_call_says_so_at_once(
+    clock: JumpingClock, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    resolving = asyncio.Event()
+
+    async def resolve(*_: object, **__: object) -> None:
+        resolving.set()
+        await asyncio.Event().wait()
+
+    monkeypatch.setattr("aiohttp.resolver.DefaultResolver.resolve", resolve)
+    async with KubeClient(ClusterConfig("http://api.example.net"), component="test", clock=clock) as client:
+        running = asyncio.create_task(client.get(PATH))
+        await resolving.wait()
+    for call in (running, client.get(PATH), anext(client.watch(COLLECTION, resource_version="1", timeout_s=1))):
+        with pytest.raises(Unavailable):
+            await call
+    assert clock.slept == []
