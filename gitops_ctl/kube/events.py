@@ -25,7 +25,8 @@ from gitops_ctl.kube.workqueue import TokenBucket
 
 CONTROLLER: Final = "gitops-ctl.dev/manager"
 NOTE_LIMIT: Final = 1000
-REASON_LIMIT: Final = 128
+NOTE_LIMIT_BYTES: Final = 1024
+WORD_LIMIT_BYTES: Final = 128
 REPEAT_S: Final = 60.0
 SERIES_S: Final = 360.0
 MEMORY: Final = 1000
@@ -91,6 +92,7 @@ class EventRecorder:
         self._known: OrderedDict[_Key, _Repeat] = OrderedDict()
         self._waiting: deque[_Create | _Count] = deque()
         self._ready = asyncio.Event()
+        self._sending = asyncio.Lock()
 
     def emit(
         self,
@@ -108,10 +110,10 @@ class EventRecorder:
             regarding: the object, or at least its apiVersion, kind and metadata.
             reason: CamelCase, from the registry of codes.
             action: what was done, CamelCase.
-            note: for people; cut at 1,000 characters.
+            note: for people; cut at 1,000 characters or 1,024 bytes.
         """
         now_s = self._clock.boot_s()
-        said = digest_bytes(note.encode())
+        said = digest_bytes(note.encode(errors="replace"))
         key = (text_at(regarding, "metadata", "uid") or _place(regarding), reason, action, said)
         if (before := self._known.get(key)) is not None and now_s - before.seen_s < SERIES_S:
             self._repeat(key, before, now_s)
@@ -139,20 +141,23 @@ class EventRecorder:
             await self.flush()
 
     async def flush(self) -> None:
-        """Send what waits now; called once more at the end of a process, under its deadline."""
-        while self._waiting:
-            item = self._waiting.popleft()
-            try:
-                self._require()
-                if isinstance(item, _Create):
-                    await self._client.create(item.path, item.body)
-                else:
-                    await self._client.patch_merge(item.path, {"series": item.series})
-            except NotFound:
-                self.counts["failed"] += 1  # expired: its story is over
-            except GitopsError as error:
-                self.counts["failed"] += 1
-                log.warning("event not written", code=error.code.name)
+        """Send what waits now, after what is on its way; called once more at the end of a process, under its deadline."""
+        async with self._sending:
+            while self._waiting:
+                await self._write(self._waiting.popleft())
+
+    async def _write(self, item: _Create | _Count) -> None:
+        try:
+            self._require()
+            if isinstance(item, _Create):
+                await self._client.create(item.path, item.body)
+            else:
+                await self._client.patch_merge(item.path, {"series": item.series})
+        except NotFound:
+            self.counts["failed"] += 1  # expired: its story is over
+        except GitopsError as error:
+            self.counts["failed"] += 1
+            log.warning("event not written", code=error.code.name)
 
     def _repeat(self, key: _Key, before: _Repeat, now_s: float) -> None:
         self.counts["repeated"] += 1
@@ -179,7 +184,7 @@ class EventRecorder:
         now = self._clock.wall()
         self._number += 1
         suffix = f"{int(now.timestamp() * 1_000_000):x}{self._suffix}{self._number:x}"
-        name = f"{text_at(regarding, 'metadata', 'name')[: 252 - len(suffix)]}.{suffix}"
+        name = f"{text_at(regarding, 'metadata', 'name')[: 252 - len(suffix)].rstrip('-.')}.{suffix}"
         namespace = text_at(regarding, "metadata", "namespace")
         return {
             "apiVersion": "events.k8s.io/v1",
@@ -187,11 +192,11 @@ class EventRecorder:
             "metadata": {"name": name, "namespace": namespace or "default", "annotations": annotations},
             "eventTime": micro_time(now),
             "reportingController": self._controller,
-            "reportingInstance": cut(self._instance, limit=128),
+            "reportingInstance": _fitted(self._instance, limit_bytes=WORD_LIMIT_BYTES),
             "type": kind,
-            "reason": cut(reason, limit=REASON_LIMIT),
-            "action": cut(action, limit=REASON_LIMIT),
-            "note": cut(redact_text(note), limit=NOTE_LIMIT),
+            "reason": _fitted(reason, limit_bytes=WORD_LIMIT_BYTES),
+            "action": _fitted(action, limit_bytes=WORD_LIMIT_BYTES),
+            "note": _fitted(cut(redact_text(note), limit=NOTE_LIMIT), limit_bytes=NOTE_LIMIT_BYTES),
             "regarding": {
                 "apiVersion": text_at(regarding, "apiVersion"),
                 "kind": text_at(regarding, "kind"),
@@ -201,6 +206,14 @@ class EventRecorder:
                 "resourceVersion": text_at(regarding, "metadata", "resourceVersion"),
             },
         }
+
+
+def _fitted(text: str, *, limit_bytes: int) -> str:
+    """The server counts bytes, those of the mark too."""
+    data = text.encode(errors="replace")
+    if len(data) <= limit_bytes:
+        return data.decode()
+    return data[: limit_bytes - len("…".encode())].decode(errors="ignore") + "…"
 
 
 def _place(regarding: JsonObject) -> str:

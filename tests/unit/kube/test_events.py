@@ -187,3 +187,17 @@ async def test_H13_a_process_that_leads_no_more_sends_no_event_of_before(
         await events.flush()
     assert [seen.path for seen in server.requests] == [PATH]
     assert events.counts["failed"] == 1
+
+
+@pytest.mark.parametrize(
+    "name", ["a" * 200 + "-" * 50 + "a", "a." * 126 + "a", "a" + "a." * 125 + "a"], ids=["-", ".", "odd ."]
+)
+async def test_what_is_cut_is_still_taken_by_the_server(server: KubeServer, name: str) -> None:
+    async with KubeClient(server.config(), component="test") as client:
+        events = EventRecorder(client, instance="m" * 200)
+        say(events, an_object(name), note="Müller " * 200)
+        await events.flush()
+    body = json.loads(server.requests[0].body)
+    assert body["metadata"]["name"].rpartition(".")[0].endswith("a")
+    assert 1000 < len(body["note"].encode()) <= 1024
+    assert len(body["reportingInstance"].encode()) == 128
