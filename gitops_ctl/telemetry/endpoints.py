@@ -6,6 +6,7 @@ from types import TracebackType
 from typing import Protocol, Self
 
 from aiohttp import web
+from aiohttp.typedefs import Handler
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
@@ -46,15 +47,33 @@ def metrics_app(metrics: Measured, *, refresh: Callable[[], None]) -> web.Applic
     return app
 
 
+def only_while(app: web.Application, *, is_able: Callable[[], bool]) -> None:
+    """Let an application answer 503 while this replica cannot do its work."""
+
+    @web.middleware
+    async def guard(request: web.Request, handler: Handler) -> web.StreamResponse:
+        if is_able():
+            return await handler(request)
+        response = web.Response(
+            status=503, text="this replica does not lead; try again\n", headers={"Retry-After": "1"}
+        )
+        response.force_close()  # the next connection may go to another replica
+        return response
+
+    app.middlewares.append(guard)
+
+
 def parse_address(text: str) -> tuple[str, int]:
-    """Host and port of `host:port`.
+    """Host and port of `host:port`; without a host it is every address, of IPv4 and IPv6.
 
     Raises:
         TerminalError: another form.
     """
-    host, _, port = text.rpartition(":")
-    if not host or not port.isdigit() or int(port) > 65535:
-        raise TerminalError(f"{text!r} is not <host>:<port>", code=ErrorCode.USAGE, hint="write 127.0.0.1:8081")
+    host, colon, port = text.rpartition(":")
+    if not colon or not port.isdecimal() or int(port) > 65535:
+        raise TerminalError(
+            f"{text!r} is not <host>:<port>", code=ErrorCode.USAGE, hint="write 127.0.0.1:8081, or :8081"
+        )
     return host.strip("[]"), int(port)
 
 
@@ -89,7 +108,7 @@ class Endpoints:
                     f"cannot listen on {address}: {error.strerror}", code=ErrorCode.LOCAL_SYSTEM, subject=name
                 ) from error
             self._servers.append(server)
-            self.addresses[name] = f"{found[0]}:{found[1]}"
+            self.addresses[name] = f"[{found[0]}]:{found[1]}" if ":" in found[0] else f"{found[0]}:{found[1]}"
         return self
 
     async def __aexit__(

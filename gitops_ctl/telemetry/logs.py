@@ -1,12 +1,13 @@
 """Structured logs: constant event names with fields, JSON in pods, key-value on a terminal.
 
 Every line passes the redaction of `core.redact` last, so that a credential in a foreign error text never reaches a log
-(promise P9, fault H22).
+(promise P9, fault H22).  What libraries say through the standard `logging` takes the same way.
 """
 
 import logging
 import sys
 from collections.abc import Mapping, MutableMapping
+from contextlib import suppress
 from typing import TextIO, TypeAlias, cast
 
 import structlog
@@ -50,6 +51,26 @@ def configure_logs(*, json_lines: bool, level: str = "info", stream: TextIO | No
         logger_factory=structlog.PrintLoggerFactory(stream or sys.stderr),
         cache_logger_on_first_use=False,
     )
+    logging.getLogger().addHandler(_LIBRARIES)
+    logging.captureWarnings(capture=True)
+
+
+class _Libraries(logging.Handler):
+    """Makes lines of ours of the records of libraries."""
+
+    def emit(self, record: logging.LogRecord) -> None:
+        error = record.exc_info[1] if record.exc_info else None
+        fields: dict[str, object] = {"exc_info": error} if error else {}
+        if type(error).__module__ == "aiohttp.http_exceptions":
+            # Its text quotes the malformed request, cut anywhere: no rule is sure to know a token in that.
+            fields = {"error": type(error).__name__}
+        with suppress(Exception):  # it would fail the library's call, or be printed with the record as it is
+            said = logger(record.name)
+            (said.error if record.levelno >= logging.ERROR else said.warning)(record.getMessage(), **fields)
+
+
+# Whatever the level of the process: below warnings libraries tell what they send and read.
+_LIBRARIES = _Libraries(logging.WARNING)
 
 
 def _name_logger(_logger: object, _method: str, event: EventDict) -> EventDict:

@@ -7,11 +7,11 @@ from contextlib import AsyncExitStack, asynccontextmanager
 import aiohttp
 from aiohttp import web
 
-from gitops_ctl.telemetry.endpoints import Endpoints, health_app
+from gitops_ctl.telemetry.endpoints import Endpoints, health_app, only_while, parse_address
 from gitops_ctl.telemetry.listening import Bounds
 
 PATIENCE_S = 30.0
-Connect = Callable[[], Awaitable[asyncio.StreamReader]]
+Connect = Callable[..., Awaitable[asyncio.StreamReader]]
 
 
 @asynccontextmanager
@@ -51,28 +51,39 @@ async def test_H20_a_connection_that_never_ends_its_request_is_closed() -> None:
         assert await _healthy(address) == 200
 
 
-async def test_H20_too_many_connections_are_closed_at_once_and_the_others_served() -> None:
-    async with _served(health_app(is_ready=lambda: True), bounds=Bounds(5, 3600.0)) as (_, connect):
-        held = [await connect() for _ in range(5)]
-        further = [await connect() for _ in range(20)]
-        assert all([await _is_closed(each) for each in further])
-        assert not any(each.at_eof() for each in held)
+async def test_H20_the_head_of_a_request_has_little_time() -> None:
+    async with _served(health_app(is_ready=lambda: True), bounds=Bounds(10, 3600.0, 0.2)) as (_, connect):
+        whole = await connect(b"GET /healthz HTTP/1.1\r\nHost: a\r\n\r\n")
+        await whole.readuntil(b"ok\n")
+        assert await _is_closed(await connect())
+        assert not whole.at_eof()
+
+
+async def test_H20_with_too_many_connections_the_oldest_are_closed_and_the_probe_is_answered() -> None:
+    async with _served(health_app(is_ready=lambda: True), bounds=Bounds(5, 3600.0, 3600.0)) as (address, connect):
+        held = [await connect() for _ in range(25)]
+        assert await _healthy(address) == 200
+        assert all([await _is_closed(each) for each in held[:21]])
+        assert not any(each.at_eof() for each in held[21:])
+
+
+async def test_a_replica_that_cannot_do_the_work_asks_to_try_again() -> None:
+    app, able = health_app(is_ready=lambda: True), asyncio.Event()
+    only_while(app, is_able=able.is_set)
+    async with _served(app, bounds=Bounds()) as (address, _):
+        assert await _healthy(address) == 503
+        able.set()
+        assert await _healthy(address) == 200
+
+
+def test_an_address_may_leave_out_its_host() -> None:
+    assert [parse_address(text) for text in (":8081", "[::1]:80")] == [("", 8081), ("::1", 80)]
 
 
 async def test_a_place_is_free_again_when_its_connection_has_ended() -> None:
     async with _served(health_app(is_ready=lambda: True), bounds=Bounds(1, 3600.0)) as (address, _):
         for _ in range(5):
-            async with asyncio.timeout(PATIENCE_S):
-                while await _status_or_none(address) != 200:
-                    await asyncio.sleep(0)
-
-
-async def _status_or_none(address: str) -> int | None:
-    """None while the connection before has not ended at the server's side."""
-    try:
-        return await _healthy(address)
-    except aiohttp.ClientError:
-        return None
+            assert await _healthy(address) == 200
 
 
 async def test_a_large_answer_arrives_whole() -> None:

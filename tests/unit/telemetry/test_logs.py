@@ -2,8 +2,10 @@
 
 import io
 import json
+import logging
 
 import pytest
+from aiohttp.http_exceptions import BadHttpMessage
 
 from gitops_ctl.telemetry.logs import configure_logs, logger
 
@@ -57,4 +59,16 @@ def test_a_logger_that_was_made_earlier_writes_as_the_process_is_set_up() -> Non
     early.warning("started", error=f"password={PLANTED}")
     line = json.loads(stream.getvalue())
     assert (line["event"], line["logger"]) == ("started", "test")
+    assert PLANTED not in stream.getvalue()
+
+
+@pytest.mark.parametrize(
+    "error", [None, ValueError(f"token={PLANTED}"), BadHttpMessage(f"b'{PLANTED}'")], ids=["text", "error", "request"]
+)
+def test_H22_what_a_library_logs_is_a_line_of_ours_without_the_secret(error: Exception | None) -> None:
+    stream = io.StringIO()
+    configure_logs(json_lines=True, level="debug", stream=stream)
+    logging.getLogger("aiohttp.server").error("failed with password=%s", PLANTED, exc_info=error)
+    line = json.loads(stream.getvalue())
+    assert (line["logger"], line["level"]) == ("aiohttp.server", "error")
     assert PLANTED not in stream.getvalue()
