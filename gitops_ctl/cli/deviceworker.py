@@ -15,7 +15,7 @@ import click
 
 from gitops_ctl.cli.deviceoptions import Network
 from gitops_ctl.cli.devicesettings import SPOOL_LIMIT, Settings
-from gitops_ctl.cli.working import work_until
+from gitops_ctl.cli.working import unless_asked, work_until
 from gitops_ctl.core.memory import forbid_core_dumps
 from gitops_ctl.core.process import asked_to_end
 from gitops_ctl.fleet import names
@@ -137,7 +137,7 @@ async def run_worker(settings: Settings) -> int:
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
     async with KubeClient(config, component=f"device-worker-{settings.plane}") as client:
         metrics = DeviceMetrics(requests=lambda: client.calls)
-        served = await deviceplanes.served_by(client, settings, counted=metrics.count)
+        served = await unless_asked(asked, step=deviceplanes.served_by(client, settings, counted=metrics.count))
         with deviceplanes.journal_of(settings) as journal:
             room = deviceplanes.make_room(served, settings, journal)
             async with Endpoints(_apps(settings, room, metrics)) as endpoints:

@@ -1,18 +1,19 @@
 """`gitops-ctl manager`: the controllers in one process, one leader by Lease.
 
 Order at the start: the definitions of the cluster are checked, the endpoints listen, then the process waits for the Lease.
-Order at the end: no further pass begins, running ones finish and write what they record, then the Lease is released.  A process
-that lost the Lease stops and exits with 1; it never leads again (fault H13).
+A process that lost the Lease writes nothing more and exits with 1; it never leads again (fault H13).
 """
 
 import asyncio
 import gc
 import sys
+import tempfile
 from collections.abc import Callable, Iterable, Mapping
+from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
 import click
 
@@ -23,6 +24,7 @@ from gitops_ctl.api.crd import crd_of
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.deviceoptions import device_options
+from gitops_ctl.cli.leading import lead
 from gitops_ctl.cli.measure import MeasuredGit, measure_rollouts, measure_scheduling, refresher
 from gitops_ctl.cli.pullcheck import pull_child
 from gitops_ctl.cli.revisions import RevisionReader
@@ -30,6 +32,7 @@ from gitops_ctl.cli.rollout.fleet import ManagedFleet
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.topology.options import topology_options
 from gitops_ctl.cli.topology.rules import register_scheduling
+from gitops_ctl.cli.working import Room, unless_asked
 from gitops_ctl.cni.proposals_reading import ProposalDesk
 from gitops_ctl.cni.room import Options as SwitchOptions
 from gitops_ctl.cni.room import SwitchRoom
@@ -66,8 +69,8 @@ from gitops_ctl.source.webhook import webhook_app
 from gitops_ctl.sync.loading import CheckedLoader
 from gitops_ctl.sync.room import Options as SyncOptions
 from gitops_ctl.sync.room import SyncRoom
-from gitops_ctl.telemetry.endpoints import Endpoints, health_app, metrics_app
-from gitops_ctl.telemetry.logs import configure_logs, logger
+from gitops_ctl.telemetry.endpoints import Endpoints, health_app, metrics_app, only_while
+from gitops_ctl.telemetry.logs import configure_logs
 from gitops_ctl.telemetry.metrics import Metrics
 from gitops_ctl.topology.options import Options as DeviceOptions
 from gitops_ctl.topology.room import TopologyRoom
@@ -77,8 +80,6 @@ LEASE_NAME = "gitops-ctl-manager"
 
 _CYCLE_SEARCH = (50_000, 20, 20)
 """Objects that are made between two searches for cycles, and how often the older ones are searched too."""
-
-log = logger(__name__)
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,7 +164,13 @@ def manager(  # noqa: PLR0913  each is an option
 
 
 def lease_timing(duration_s: float) -> LeaseTiming:
-    """Timing in the proportions of gitops.md, section 13, around another duration."""
+    """Timing in the proportions of gitops.md, section 13, around another duration.
+
+    Raises:
+        click.UsageError: it is out of range.
+    """
+    if not 0.1 <= duration_s <= 3600:
+        raise click.UsageError(f"--lease-duration is {duration_s:g}: give between 0.1 and 3600 seconds")
     return LeaseTiming(
         duration_s=duration_s,
         renew_deadline_s=duration_s * 2 / 3,
@@ -176,16 +183,18 @@ async def run_manager(settings: Settings) -> int:
     """Run until a signal (0) or until the Lease is lost (1).
 
     Raises:
-        GitopsError: the cluster cannot be reached or its definitions are older than this release; nothing was started.
+        GitopsError: the cache or the cluster cannot be used, or its definitions are older than this release; nothing was started.
     """
     asked = asked_to_end()
-    settings.cache.mkdir(parents=True, exist_ok=True)
+    prepare_cache(settings.cache)
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
-    async with KubeClient(config, component="manager") as client:
-        await require_definitions(client)
-        leader = Leader(
-            client, namespace=settings.namespace, name=LEASE_NAME, identity=settings.identity, timing=settings.lease
-        )
+    # The Lease has a client of its own: that of the rooms writes only while the Lease is held.
+    unguarded = KubeClient(config, component="lease")
+    leader = Leader(
+        unguarded, namespace=settings.namespace, name=LEASE_NAME, identity=settings.identity, timing=settings.lease
+    )
+    async with KubeClient(config, component="manager", require=leader.require) as client:
+        await unless_asked(asked, step=require_definitions(client))
         events = EventRecorder(client, instance=settings.identity, require=leader.require)
         metrics = Metrics(requests=lambda: client.calls)
         transport = ChildTransport(keeps_spare=True)
@@ -202,20 +211,32 @@ async def run_manager(settings: Settings) -> int:
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
         try:
-            async with rooms.syncs, _endpoints(settings, leader=leader, rooms=rooms, client=client, metrics=metrics):
-                return await _lead(leader, rooms=rooms, events=events, asked=asked)
+            async with AsyncExitStack() as stack:
+                await unless_asked(asked, step=stack.enter_async_context(rooms.syncs))
+                async with _endpoints(settings, leader=leader, rooms=rooms, client=client, metrics=metrics):
+                    return await lead(leader, work=partial(run_rooms, rooms), events=events, asked=asked)
         finally:
             lag.cancel()
             await asyncio.gather(lag, return_exceptions=True)
             await transport.close()
 
 
-class Room(Protocol):
-    """Controllers that run until they are stopped."""
+def prepare_cache(folder: Path) -> None:
+    """Make the folder of the clones, and try it.
 
-    async def run(self) -> None: ...
-
-    def stop(self) -> None: ...
+    Raises:
+        BlockedError: LOCAL_SYSTEM; nothing can be written there.
+    """
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        tempfile.TemporaryFile(dir=folder).close()
+    except OSError as error:
+        raise BlockedError(
+            f"the cache cannot be kept there: {error.strerror}",
+            code=ErrorCode.LOCAL_SYSTEM,
+            subject=str(folder),
+            hint="name a folder that this user can write with --cache-dir",
+        ) from error
 
 
 @dataclass(frozen=True, slots=True)
@@ -396,39 +417,22 @@ async def require_definitions(client: KubeClient) -> None:
         require_fields(served, needed=needed)
 
 
-async def _lead(leader: Leader, *, rooms: Rooms, events: EventRecorder, asked: asyncio.Event) -> int:
-    """Wait for the Lease, work, and leave in order."""
-    holding = asyncio.create_task(leader.run(), name="lease")
-    telling = asyncio.create_task(events.run(), name="events")
-    ends = [
-        asyncio.create_task(asked.wait(), name="signal"),
-        asyncio.create_task(leader.lost.wait(), name="lease lost"),
-    ]
-    leading = asyncio.create_task(leader.leading.wait(), name="leading")
-    try:
-        await asyncio.wait([leading, holding, *ends], return_when=asyncio.FIRST_COMPLETED)
-        if leading.done() and not any(end.done() for end in ends):
-            log.info("leading", identity=leader.identity)
-            await run_rooms(rooms, until=[*ends, holding])
-        lost = leader.lost.is_set() or (holding.done() and not asked.is_set())
-        if holding.done() and not holding.cancelled() and (error := holding.exception()) is not None:
-            raise error
-        return 1 if lost else 0
-    finally:
-        for task in (leading, *ends, telling, holding):
-            task.cancel()
-        await asyncio.gather(leading, *ends, telling, holding, return_exceptions=True)
-        await leader.release()
-
-
 async def run_rooms(rooms: Rooms, *, until: Iterable["asyncio.Task[Any]"]) -> None:
-    """Run all rooms until one of `until` ends, then let their passes finish."""
+    """Run all rooms until one of `until` ends, then let their passes finish; cancelling this cancels the passes."""
     running = [asyncio.create_task(room.run(), name=type(room).__name__) for room in rooms.running]
-    await asyncio.wait([*running, *until], return_when=asyncio.FIRST_COMPLETED)
-    for room in rooms.running:
-        room.stop()
     async with rooms.http:
-        await asyncio.gather(*running)
+        try:
+            await asyncio.wait([*running, *until], return_when=asyncio.FIRST_COMPLETED)
+            for room in rooms.running:
+                room.stop()
+            await asyncio.wait(running)
+        finally:
+            for room, task in zip(rooms.running, running, strict=True):
+                room.stop()  # a cancelled pass can end with an error of its clean-up, and its worker would go on
+                task.cancel()
+            await asyncio.gather(*running, return_exceptions=True)
+    for task in running:
+        task.result()
 
 
 def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: KubeClient, metrics: Metrics) -> Endpoints:
@@ -460,5 +464,7 @@ def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: Kube
         app = webhook_app(
             secret_of=rooms.sources.controller.webhook_secret, trigger=rooms.sources.poke, clock=client.clock
         )
+        # Only the leader knows the sources; a standby would take every delivery for a forged one.
+        only_while(app, is_able=lambda: leader.leading.is_set() and rooms.sources.informer.settled.is_set())
         apps["webhook"] = (app, settings.webhook)
     return Endpoints(apps)
