@@ -10498,8 +10498,8 @@ spec:
         - --namespace=$(POD_NAMESPACE)
         - --identity=$(POD_NAME)/$(POD_UID)
         - --cache-dir=/cache
-        - --health-address=0.0.0.0:8081
-        - --metrics-address=0.0.0.0:8080
+        - --health-address=:8081
+        - --metrics-address=:8080
         - --log-level=info
         - --worker-namespace=gpustack-system
         env:

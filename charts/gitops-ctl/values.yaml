@@ -88,6 +88,7 @@ admission:
   restorers: []
 
 # A Service for push webhooks.  TLS is ended before it; a push only makes the next poll come at once.
+# A standby answers 503: with more than one replica some pushes wait for the poll.
 webhook:
   enabled: false
   port: 80

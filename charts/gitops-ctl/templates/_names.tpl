@@ -1,6 +1,6 @@
 {{- define "gitops-ctl.labels" -}}
 app.kubernetes.io/name: gitops-ctl
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/part-of: gitops-ctl
 app.kubernetes.io/managed-by: {{ .Release.Service }}
@@ -8,10 +8,15 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 
 {{- define "gitops-ctl.selector" -}}
 app.kubernetes.io/name: gitops-ctl
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: manager
 {{- end }}
 
 {{- define "gitops-ctl.manager" -}}
 gitops-ctl-manager
+{{- end }}
+
+{{- /* A value as a command line wants it: Helm holds numbers as floats, and would print a million as 1e+06. */}}
+{{- define "gitops-ctl.argument" -}}
+{{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}

@@ -5,7 +5,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: gitops-ctl-admission
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 data:
@@ -17,8 +17,8 @@ data:
     {{- end }}
   {{- if .Values.managedTopology.enabled }}
   # Names of the accounts of the device workers, the same in each namespace with devices, and the same as in the fleet policy.
-  appHosting: {{ .Values.managedTopology.workerAccounts.appHosting }}
-  networkManagement: {{ .Values.managedTopology.workerAccounts.networkManagement }}
+  appHosting: {{ .Values.managedTopology.workerAccounts.appHosting | quote }}
+  networkManagement: {{ .Values.managedTopology.workerAccounts.networkManagement | quote }}
   {{- end }}
   {{- if .Values.workers }}
   workers: |-
@@ -48,7 +48,7 @@ data:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata:
-  name: {{ $policy.metadata.name }}
+  name: {{ $policy.metadata.name | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 spec:
@@ -56,7 +56,7 @@ spec:
   {{- if $policy.spec.paramKind }}
   paramRef:
     name: {{ if eq $policy.metadata.name "gitops-ctl-topology-references" }}gitops-ctl-topology{{ else }}gitops-ctl-admission{{ end }}
-    namespace: {{ $.Release.Namespace }}
+    namespace: {{ $.Release.Namespace | quote }}
     parameterNotFoundAction: {{ if hasPrefix "gitops-ctl-device-foreign-" $name }}Allow{{ else }}Deny{{ end }}
   {{- end }}
   {{- if $ofAccounts }}

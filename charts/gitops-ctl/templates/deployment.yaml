@@ -2,7 +2,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ include "gitops-ctl.manager" . }}
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 spec:
@@ -33,7 +33,7 @@ spec:
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
       {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ . | quote }}
       {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
@@ -55,10 +55,10 @@ spec:
             - --namespace=$(POD_NAMESPACE)
             - --identity=$(POD_NAME)/$(POD_UID)
             - --cache-dir=/cache
-            - --health-address=0.0.0.0:8081
-            - --metrics-address=0.0.0.0:8080
+            - --health-address=:8081
+            - --metrics-address=:8080
             {{- if .Values.webhook.enabled }}
-            - --webhook-address=0.0.0.0:9292
+            - --webhook-address=:9292
             {{- end }}
             - --log-level={{ .Values.logLevel }}
             - --worker-namespace={{ .Values.scheduling.workerNamespace }}
@@ -70,7 +70,7 @@ spec:
             - --{{ $name }}={{ . }}
             {{- end }}
             {{- else }}
-            - --{{ $name }}={{ $value }}
+            - --{{ $name }}={{ include "gitops-ctl.argument" $value }}
             {{- end }}
             {{- end }}
             {{- if .Values.managedTopology.enabled }}
@@ -83,7 +83,7 @@ spec:
             - --{{ $name }}={{ . }}
             {{- end }}
             {{- else }}
-            - --{{ $name }}={{ $value }}
+            - --{{ $name }}={{ include "gitops-ctl.argument" $value }}
             {{- end }}
             {{- end }}
             {{- end }}
@@ -147,7 +147,7 @@ spec:
       volumes:
         - name: cache
           emptyDir:
-            sizeLimit: {{ .Values.cache.sizeLimit }}
+            sizeLimit: {{ .Values.cache.sizeLimit | quote }}
         - name: tmp
           emptyDir:
             sizeLimit: 256Mi

@@ -8,8 +8,8 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $topology.ledger }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ $topology.ledger | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
     app.kubernetes.io/component: topology-ledger
@@ -85,7 +85,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 ---
 # Software rollouts on these devices.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -133,14 +133,14 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 ---
 # The policy and its ledger.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-managed-topology
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 rules:
@@ -149,14 +149,14 @@ rules:
     verbs: [list, watch]
   - apiGroups: [""]
     resources: [configmaps]
-    resourceNames: [{{ $topology.fleetPolicy }}, {{ $topology.ledger }}]
+    resourceNames: [{{ $topology.fleetPolicy | quote }}, {{ $topology.ledger | quote }}]
     verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-managed-topology
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 roleRef:
@@ -166,7 +166,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- $root := . }}
 {{- if $topology.namespaces }}
 ---
@@ -197,7 +197,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 {{- range $topology.namespaces }}
 ---
@@ -206,7 +206,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-device-workers
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   labels:
     {{- include "gitops-ctl.labels" $root | nindent 4 }}
 rules:
@@ -232,7 +232,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-device-workers
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   labels:
     {{- include "gitops-ctl.labels" $root | nindent 4 }}
 roleRef:
@@ -242,6 +242,6 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" $root }}
-    namespace: {{ $root.Release.Namespace }}
+    namespace: {{ $root.Release.Namespace | quote }}
 {{- end }}
 {{- end }}

@@ -80,7 +80,7 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- if .Values.informers }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -110,14 +110,14 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-lease
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 rules:
@@ -134,7 +134,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-lease
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 roleRef:
@@ -144,4 +144,4 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}

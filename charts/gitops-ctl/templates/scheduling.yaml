@@ -4,7 +4,7 @@
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: {{ .Values.scheduling.workerNamespace }}
+  name: {{ .Values.scheduling.workerNamespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
   annotations:
@@ -17,11 +17,11 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: gitops-ctl-topology
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 data:
-  workerNamespace: {{ .Values.scheduling.workerNamespace }}
+  workerNamespace: {{ .Values.scheduling.workerNamespace | quote }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -73,13 +73,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-scheduling
-  namespace: {{ .Values.scheduling.workerNamespace }}
+  namespace: {{ .Values.scheduling.workerNamespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 rules:
@@ -98,7 +98,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-scheduling
-  namespace: {{ .Values.scheduling.workerNamespace }}
+  namespace: {{ .Values.scheduling.workerNamespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 roleRef:
@@ -108,4 +108,4 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
-    namespace: {{ .Release.Namespace }}
+    namespace: {{ .Release.Namespace | quote }}

@@ -8,7 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-tenant
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 rules:
@@ -36,7 +36,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-tenant
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 roleRef:
@@ -46,5 +46,5 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" $ }}
-    namespace: {{ $.Release.Namespace }}
+    namespace: {{ $.Release.Namespace | quote }}
 {{- end }}

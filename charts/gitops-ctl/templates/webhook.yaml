@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: gitops-ctl-webhook
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" . | nindent 4 }}
 spec:

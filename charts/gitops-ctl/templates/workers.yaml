@@ -6,7 +6,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: gitops-ctl-worker
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 automountServiceAccountToken: false
@@ -15,7 +15,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-worker
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 rules:
@@ -30,7 +30,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-worker
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 roleRef:
@@ -40,13 +40,13 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: gitops-ctl-worker
-    namespace: {{ .namespace }}
+    namespace: {{ .namespace | quote }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: gitops-ctl-worker
-  namespace: {{ .namespace }}
+  namespace: {{ .namespace | quote }}
   labels:
     {{- include "gitops-ctl.labels" $ | nindent 4 }}
 spec:
@@ -88,8 +88,8 @@ spec:
             - --namespace={{ .namespace }}
             - --identity=$(POD_NAME)
             - --service-probe={{ .serviceProbe | default "auto" }}
-            - --health-address=0.0.0.0:8081
-            - --metrics-address=0.0.0.0:8080
+            - --health-address=:8081
+            - --metrics-address=:8080
             - --log-level={{ $.Values.logLevel }}
           env:
             - name: POD_NAME
@@ -145,13 +145,13 @@ spec:
           projected:
             sources:
               - secret:
-                  name: {{ $cluster.talosconfig }}
+                  name: {{ $cluster.talosconfig | quote }}
                   # The worker starts without it and says what is missing.
                   optional: true
                   items: [{key: talosconfig, path: talosconfig}]
               {{- with $cluster.kubeconfig }}
               - secret:
-                  name: {{ . }}
+                  name: {{ . | quote }}
                   optional: true
                   items: [{key: kubeconfig, path: kubeconfig}]
               {{- end }}
@@ -159,7 +159,7 @@ spec:
         {{- range $index, $machine := .machines }}
         - name: machine-{{ $index }}
           secret:
-            secretName: {{ $machine.config }}
+            secretName: {{ $machine.config | quote }}
             optional: true
             items: [{key: machineconfig.yaml, path: machineconfig.yaml}]
         {{- end }}
@@ -193,6 +193,6 @@ subjects:
   {{- range .Values.workers }}
   - kind: ServiceAccount
     name: gitops-ctl-worker
-    namespace: {{ .namespace }}
+    namespace: {{ .namespace | quote }}
   {{- end }}
 {{- end }}

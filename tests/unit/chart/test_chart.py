@@ -112,8 +112,8 @@ def test_the_pod_has_probes_and_hands_over_without_a_gap(objects):
     ports = {port["name"]: port["containerPort"] for port in container["ports"]}
     for probe, path in (("startupProbe", "/healthz"), ("livenessProbe", "/healthz"), ("readinessProbe", "/readyz")):
         assert container[probe]["httpGet"] == {"path": path, "port": "health"}
-    assert f"--health-address=0.0.0.0:{ports['health']}" in container["args"]
-    assert f"--metrics-address=0.0.0.0:{ports['metrics']}" in container["args"]
+    assert f"--health-address=:{ports['health']}" in container["args"]
+    assert f"--metrics-address=:{ports['metrics']}" in container["args"]
     assert deployment["strategy"]["rollingUpdate"] == {"maxUnavailable": 0, "maxSurge": 1}
 
 
@@ -447,3 +447,26 @@ def test_the_manifests_come_in_an_order_that_can_be_applied_and_belong_to_no_hel
     assert kinds[: 1 + len(ALL_KINDS)] == ["Namespace", *["CustomResourceDefinition"] * len(ALL_KINDS)]
     assert kinds[-1] == "Deployment"
     assert "managed-by" not in install_text()
+
+
+def test_names_stay_texts_and_large_numbers_stay_whole():
+    cluster = {"name": "no", "talosconfig": "no", "kubeconfig": "no"}
+    values = {
+        "tenants": [{"namespace": "no", "serviceAccounts": ["no"]}],
+        "workers": [{"namespace": "no", "clusters": [cluster], "machines": [{"name": "no", "config": "no"}]}],
+        "scheduling": {"workerNamespace": "no", "options": {"snapshot-drop-nodes": 1_000_000}},
+        "managedTopology": {
+            "enabled": True,
+            "namespaces": ["no"],
+            "fleetPolicy": "no",
+            "ledger": "no",
+            "workerAccounts": {"appHosting": "no", "networkManagement": "no"},
+        },
+        "priorityClassName": "no",
+    }
+    rendered = json.dumps(chart_objects(values, name="no", namespace="no"))
+    as_text = json.dumps(
+        chart_objects(json.loads(json.dumps(values).replace('"no"', '"nx"')), name="nx", namespace="nx")
+    )
+    assert rendered.count('"no"') == as_text.count('"nx"')
+    assert "--snapshot-drop-nodes=1000000" in rendered
