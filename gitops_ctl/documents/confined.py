@@ -5,18 +5,19 @@ bytes.  When the deadline passes, or the memory is used up, the process is kille
 """
 
 import contextlib
-import multiprocessing
 import resource
+import subprocess
+import sys
+import weakref
 from collections.abc import Callable
-from multiprocessing.connection import Connection
-from multiprocessing.context import SpawnProcess
+from multiprocessing.connection import Connection, Pipe
 from typing import Any, Final
 
 _MEMORY_BYTES: Final = 2 * 2**30
 """Address space of the process, its libraries included."""
 
 _START_S: Final = 60.0
-"""The first answer includes the start of the process."""
+"""Until the process says that it is ready; no question has a part in this time."""
 
 Make = Callable[[Any], Callable[[Any], Any]]
 """Called once in the process with the argument; gives the function.  Everything that crosses is pickled, hence Any."""
@@ -29,47 +30,60 @@ class Confined:
         """`make` is a function of a module; `argument` is sent to it."""
         self.deadline_s = deadline_s
         self._make, self._argument = make, argument
-        self._process: SpawnProcess | None = None
         self._pipe: Connection | None = None
+        self._end: Callable[[], object] = lambda: None
 
     def ask(self, question: object) -> tuple[Any] | None:
         """The answer in a tuple of one; None when there was none in time or within the memory."""
-        fresh = self._pipe is None
+        is_ready = self._pipe is not None
         pipe = self._pipe or self._start()
-        try:
-            pipe.send(question)
-            if pipe.poll(self.deadline_s + (_START_S if fresh else 0.0)):
-                return (pipe.recv(),)
-        except (EOFError, OSError):
-            pass
-        self.close()
-        return None
+        is_ready = is_ready or _exchange(pipe, (self._make, self._argument), within_s=_START_S) is not None
+        answer = _exchange(pipe, question, within_s=self.deadline_s) if is_ready else None
+        if answer is None:
+            self.close()
+        return answer
 
     def close(self) -> None:
         """End the process, at once."""
-        if self._pipe is not None:
-            self._pipe.close()
-        if self._process is not None:
-            self._process.kill()
-            self._process.join()
-            self._process.close()
-        self._process = self._pipe = None
+        self._end()
+        self._pipe = None
 
     def _start(self) -> Connection:
-        context = multiprocessing.get_context("spawn")
-        ours, theirs = context.Pipe()
-        # A daemon dies with its parent, also when nobody closes this.
-        self._process = context.Process(target=_serve, args=(theirs, self._make, self._argument), daemon=True)
-        self._process.start()
-        theirs.close()
+        ours, theirs = Pipe()
+        # Isolated, and not by multiprocessing, whose children import from the current folder: that may be anybody's checkout.
+        argv = (sys.executable, "-I", "-m", __name__, str(theirs.fileno()))
+        with theirs:
+            process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, pass_fds=(theirs.fileno(),))
+        # Also when nobody closes this.
+        self._end = weakref.finalize(self, _end, process, ours)
         self._pipe = ours
         return ours
 
 
-def _serve(pipe: Connection, make: Make, argument: object) -> None:
+def _exchange(pipe: Connection, message: object, *, within_s: float) -> tuple[Any] | None:
+    with contextlib.suppress(EOFError, OSError):
+        pipe.send(message)
+        if pipe.poll(within_s):
+            return (pipe.recv(),)
+    return None
+
+
+def _end(process: subprocess.Popen[bytes], pipe: Connection) -> None:
+    pipe.close()
+    process.kill()
+    process.wait()
+
+
+def _serve(pipe: Connection) -> None:
     """The other process: one answer for each question, until the pipe is closed."""
-    resource.setrlimit(resource.RLIMIT_AS, (_MEMORY_BYTES, _MEMORY_BYTES))
-    answer = make(argument)
     with contextlib.suppress(EOFError, OSError, KeyboardInterrupt, MemoryError):
+        make, argument = pipe.recv()
+        resource.setrlimit(resource.RLIMIT_AS, (_MEMORY_BYTES, _MEMORY_BYTES))
+        answer = make(argument)
+        pipe.send("ready")
         while True:
             pipe.send(answer(pipe.recv()))
+
+
+if __name__ == "__main__":
+    _serve(Connection(int(sys.argv[1])))

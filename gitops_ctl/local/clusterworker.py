@@ -91,5 +91,5 @@ def worker_process(  # noqa: PLR0913  each is an option of the command
         *(f"--kubeconfig={kubeconfig}", f"--namespace={namespace}", f"--credentials-dir={credentials}"),
         *("--service-probe=on", f"--service-probe-port={probe_port}", f"--observation-interval={interval_s:g}"),
     )
-    argv = (sys.executable, "-m", "gitops_ctl", "worker", "cluster", *options)
+    argv = (sys.executable, "-P", "-m", "gitops_ctl", "worker", "cluster", *options)
     return ProcessSpec(f"worker-{namespace}", argv, folder.logs / f"worker-{namespace}.log", grace_s=30.0)

@@ -121,7 +121,7 @@ class Workplace:
         own = self.home / f"worker-{plane}"
         own.mkdir(parents=True, exist_ok=True, mode=0o700)
         argv = (
-            *(sys.executable, "-m", "gitops_ctl", "worker", "device", f"--plane={plane}"),
+            *(sys.executable, "-P", "-m", "gitops_ctl", "worker", "device", f"--plane={plane}"),
             *(f"--namespace={self.namespace}", f"--kubeconfig={kubeconfig}", f"--template-digest={pod.digest}"),
             *(f"--journal-dir={own / 'journal'}", f"--spool-dir={own / 'spool'}", *self.options[plane]),
         )

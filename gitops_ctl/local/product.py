@@ -102,7 +102,7 @@ def manager_process(folder: SystemFolder, *, url: str, clock: Clock) -> ProcessS
         *(f"--kubeconfig={kubeconfig}", f"--cache-dir={folder.path / 'cache'}"),
         *("--allow-file-urls", "--metrics-address=127.0.0.1:0"),
     )
-    argv = (sys.executable, "-m", "gitops_ctl", "manager", *options)
+    argv = (sys.executable, "-P", "-m", "gitops_ctl", "manager", *options)
     return ProcessSpec("manager", argv, folder.logs / "manager.log", grace_s=20.0)
 
 

@@ -231,7 +231,7 @@ def _goes_on(pid: int) -> bool:
 
 def _spawn_detached(job: Job, log: Path) -> int:
     """Start the supervisor, which leaves this session.  No process object: it outlives whoever would hold that."""
-    argv = (sys.executable, "-m", "gitops_ctl.local.supervisor", job.to_json())
+    argv = (sys.executable, "-P", "-m", "gitops_ctl.local.supervisor", job.to_json())
     files = (
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_OPEN, 1, str(log), os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600),

@@ -130,7 +130,13 @@ class TalosMachines:
             "key": key,
             **({"kubeconfig": kubeconfig} if kubeconfig else {}),
         }
-        argv = (sys.executable, "-m", "tools.peers.talos", *(f"--{name}={value}" for name, value in options.items()))
+        argv = (
+            sys.executable,
+            "-P",
+            "-m",
+            "tools.peers.talos",
+            *(f"--{name}={value}" for name, value in options.items()),
+        )
         log = self._folder / "logs" / f"{machine.name}.log"
         return ProcessSpec(machine.name, argv, log, environment={"PYTHONPATH": str(self._checkout)})
 

@@ -109,7 +109,7 @@ class Workshop:
 
     def product(self, *arguments: str) -> tuple[int, str]:
         """Run `gitops-ctl` in the checkout as a person does; gives its exit code and output, the checkout's own path as `.`."""
-        argv = [sys.executable, "-m", "gitops_ctl", *arguments]
+        argv = [sys.executable, "-P", "-m", "gitops_ctl", *arguments]
         environment: Mapping[str, str] = git_environment(self.folder)
         done = subprocess.run(argv, cwd=self.checkout, env=environment, capture_output=True, text=True, check=False)
         return done.returncode, (done.stdout + done.stderr).replace(str(self.checkout), ".")

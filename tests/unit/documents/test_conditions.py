@@ -3,12 +3,16 @@
 In scope: the process around the engine.  Out of scope: CEL itself (test_expressions.py).
 """
 
+import functools
+import time
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
 from gitops_ctl.core.jsonvalue import JsonValue
 from gitops_ctl.documents.conditions import ConditionGuard
+from gitops_ctl.documents.confined import Confined
 from gitops_ctl.documents.expressions import EvaluationError, compile_condition
 
 
@@ -56,3 +60,14 @@ def test_promise_10_a_condition_without_end_ends_and_the_next_one_is_answered(co
         assert guard.first_true(["object.x == 'b'"], {"object": {"x": "b"}}) == 0
     finally:
         guard.close()
+
+
+def test_the_first_question_has_no_more_time_than_any_other() -> None:
+    confined = Confined(functools.partial, time.sleep, deadline_s=0.01)
+    assert confined.ask(5) is None
+
+
+def test_nothing_is_imported_from_the_current_folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    (tmp_path / "multiprocessing.py").write_text("raise SystemExit")
+    monkeypatch.chdir(tmp_path)
+    assert Confined(functools.partial, abs, deadline_s=30).ask(-1) == (1,)
