@@ -1,13 +1,14 @@
 """Schemas out of CustomResourceDefinitions, and what makes such a schema unusable (fault Y11)."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
-from gitops_ctl.documents.kindschema import KindSchema, SchemaRefusedError, validator_of
-from gitops_ctl.documents.openapi import json_schema
+from gitops_ctl.documents.gopatterns import is_refused
+from gitops_ctl.documents.kindschema import KindSchema
+from gitops_ctl.documents.openapi import children_of, json_schema
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.shape import Flaw
 
@@ -43,8 +44,12 @@ def schema_of(crd: JsonObject, gvk: GroupVersionKind) -> KindSchema | None:
     """The schema of one version; None when the CRD does not have it."""
     for version in objects_at(crd, "spec", "versions"):
         if text_at(version, "name") == gvk.version:
-            schema = custom_schema(object_at(version, "schema", "openAPIV3Schema"))
-            return KindSchema(gvk, schema, text_at(crd, "spec", "scope") == "Namespaced")
+            root = object_at(version, "schema", "openAPIV3Schema")
+            applied = {
+                name: one for name, one in object_at(root, "properties").items() if name not in ("metadata", "status")
+            }
+            namespaced = text_at(crd, "spec", "scope") == "Namespaced"
+            return KindSchema(gvk, custom_schema(root), namespaced, defaults={"properties": applied})
     return None
 
 
@@ -59,7 +64,7 @@ def custom_schema(root: JsonObject) -> JsonObject:
 
 
 def crd_flaws(crd: JsonObject) -> Iterator[Flaw]:
-    """References and patterns that no schema may have: the API server refuses the first, we the second."""
+    """References and patterns that no schema may have: the API server refuses them."""
     for place, version in enumerate(objects_at(crd, "spec", "versions")):
         root = object_at(version, "schema", "openAPIV3Schema")
         yield from _node_flaws(root, ("spec", "versions", place, "schema", "openAPIV3Schema"))
@@ -68,28 +73,11 @@ def crd_flaws(crd: JsonObject) -> Iterator[Flaw]:
 def _node_flaws(node: JsonObject, steps: tuple[str | int, ...]) -> Iterator[Flaw]:
     if isinstance(node.get("$ref"), str):
         yield Flaw(ErrorCode.SCHEMA_REFUSED, "a schema may not refer to another one", pointer_of((*steps, "$ref")))
-    pattern = node.get("pattern")
-    if isinstance(pattern, str):
-        try:
-            validator_of({"pattern": pattern})
-        except SchemaRefusedError:
-            message = "the pattern uses look-around, a back-reference, or is no regular expression"
-            yield Flaw(ErrorCode.SCHEMA_REFUSED, message, pointer_of((*steps, "pattern")))
-    for name, below in _children(node):
+    if is_refused(text_at(node, "pattern")):
+        message = "the pattern uses look-around, a back-reference, or is no regular expression"
+        yield Flaw(ErrorCode.SCHEMA_REFUSED, message, pointer_of((*steps, "pattern")))
+    for name, below in children_of(node):
         yield from _node_flaws(below, (*steps, *name))
-
-
-def _children(node: JsonObject) -> Iterator[tuple[tuple[str | int, ...], JsonObject]]:
-    for name, member in object_at(node, "properties").items():
-        if isinstance(member, Mapping):
-            yield ("properties", name), member
-    for name in ("items", "additionalProperties", "not"):
-        member = node.get(name)
-        if isinstance(member, Mapping):
-            yield (name,), member
-    for name in ("allOf", "anyOf", "oneOf"):
-        for place, branch in enumerate(objects_at(node, name)):
-            yield (name, place), branch
 
 
 def _names(value: JsonValue) -> list[str]:

@@ -15,14 +15,18 @@ from jsonschema_rs import ValidationErrorKind as Kind
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.documents.merge_keys import MergeKeys, merge_keys_of
+from gitops_ctl.documents.openapi import IPV4
 from gitops_ctl.documents.pointer import pointer_of, steps_of
 from gitops_ctl.documents.problem import Severity
 from gitops_ctl.documents.shape import Flaw, type_name
 
 MOST_FLAWS: Final = 50
 """Of one object; more help nobody."""
+
+_MOST_DEFAULT_STEPS: Final = 200_000
+"""Defaults that are lists, in lists with defaults, multiply."""
 
 _TYPE_NAMES: Final[Mapping[str, str]] = {
     "array": "a list",
@@ -49,12 +53,14 @@ class KindSchema:
         schema: self-contained; references point into its `$defs`.
         namespaced: None when it is not known.
         lenient: what a newer server may allow is a warning.
+        defaults: the OpenAPI schema whose defaults the server fills in before it validates.
     """
 
     gvk: GroupVersionKind
     schema: JsonObject = field(repr=False)
     namespaced: bool | None
     lenient: bool = False
+    defaults: JsonObject | None = field(default=None, repr=False)
 
     @cached_property
     def _validator(self) -> jsonschema_rs.Validator:
@@ -71,7 +77,8 @@ class KindSchema:
             SchemaRefusedError: the schema cannot be used.
         """
         if not self._validator.is_valid(tree):
-            for number, error in enumerate(self._validator.iter_errors(tree)):
+            filled = _with_defaults(tree, self.defaults or EMPTY, iter(range(_MOST_DEFAULT_STEPS, 0, -1)))
+            for number, error in enumerate(self._validator.iter_errors(filled)):
                 if number >= MOST_FLAWS:
                     break
                 yield from self._of_error(error)
@@ -148,6 +155,22 @@ def resolved(node: JsonObject, root: JsonObject) -> JsonObject:
     return node
 
 
+def _with_defaults(value: JsonValue, node: JsonObject, steps: Iterator[int]) -> JsonValue:
+    """Raises SchemaRefusedError when the steps are used up."""
+    if not next(steps, 0):
+        raise SchemaRefusedError("with its defaults the object is too large")
+    if value is None and node.get("nullable") is not True:
+        value = node.get("default")
+    if isinstance(value, list) and "items" in node:
+        return [_with_defaults(item, object_at(node, "items"), steps) for item in value]
+    if not isinstance(value, Mapping) or not node:
+        return value
+    members, others = object_at(node, "properties"), object_at(node, "additionalProperties")
+    missing = {name: object_at(members, name).get("default") for name in members if name not in value}
+    whole = {**value, **{name: default for name, default in missing.items() if default is not None}}
+    return {name: _with_defaults(one, object_at(members, name) or others, steps) for name, one in whole.items()}
+
+
 def _refuse(uri: str) -> NoReturn:
     raise ValueError(f"the reference {uri[:100]} leaves the schema")
 
@@ -170,7 +193,7 @@ def _message(error: jsonschema_rs.ValidationError) -> str:
         case Kind.Constant(expected_value=value):
             cause = f"is not {_listed([value])}"
         case Kind.Pattern(pattern):
-            cause = f"does not match {pattern[:120]}"
+            cause = "is no IPv4 address" if pattern == IPV4 else f"does not match {pattern[:120]}"
         case Kind.AnyOf(context) | Kind.OneOfNotValid(context):
             cause = f"has none of the allowed forms{_closest(context)}"
         case Kind.OneOfMultipleValid():

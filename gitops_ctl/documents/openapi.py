@@ -1,13 +1,15 @@
 """From the schemas of Kubernetes (OpenAPI of the server, `openAPIV3Schema` of a CRD) to JSON Schema that says what the server says.
 
 Differences that matter: unknown members are errors, because server-side apply refuses them; a member with a default is never
-missing; `nullable` and int-or-string are types; texts for people are left out.
+missing; `nullable` and int-or-string are types; texts for people are left out.  What cannot be judged as the server does is
+left to the server: the result may allow more than the server, never less.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Final
 
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at, text_at
+from gitops_ctl.documents.gopatterns import for_validator
 
 LIST_TYPE: Final = "x-kubernetes-list-type"
 LIST_KEYS: Final = "x-kubernetes-list-map-keys"
@@ -16,19 +18,24 @@ _INT_OR_STRING: Final = "x-kubernetes-int-or-string"
 _EMBEDDED: Final = "x-kubernetes-embedded-resource"
 
 _KEPT: Final = (
-    "type", "enum", "pattern", "minLength", "maxLength", "minItems", "maxItems", "minimum", "maximum", "multipleOf",
+    "type", "enum", "minLength", "maxLength", "minItems", "maxItems", "minimum", "maximum",
     "minProperties", "maxProperties", "uniqueItems", LIST_TYPE, LIST_KEYS,
 )  # fmt: skip
 _DEFINITION_PREFIX: Final = "#/components/schemas/"
 _BASE64: Final = r"^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$"
+_OCTET: Final = "0*(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])"
+IPV4: Final = rf":|^{_OCTET}(\.{_OCTET}){{3}}$"
+"""The server takes leading zeros, and an address of IPv6 that ends in one of IPv4."""
+_BRANCHES: Final = ("allOf", "anyOf", "oneOf")
 
 
 def json_schema(node: JsonObject, *, closed: bool = True) -> dict[str, JsonValue]:
-    """JSON Schema of one node and everything below.  `closed` is False inside of `allOf`, `anyOf`, `oneOf` and `not`."""
+    """JSON Schema of one node and everything below.  `closed` is False inside of `allOf`, `anyOf`, `oneOf` and `not`, and below open nodes."""
     reference = _reference(node)
     if reference:
         return {"$ref": f"#/$defs/{reference}"} | _list_marks(node)
     schema: dict[str, JsonValue] = {name: node[name] for name in _KEPT if name in node}
+    _add_pattern(schema, node)
     _add_type(schema, node)
     _add_bounds(schema, node)
     _add_members(schema, node, closed=closed)
@@ -52,6 +59,15 @@ def _list_marks(node: JsonObject) -> dict[str, JsonValue]:
     return {name: node[name] for name in (LIST_TYPE, LIST_KEYS) if name in node}
 
 
+def _add_pattern(schema: dict[str, JsonValue], node: JsonObject) -> None:
+    written = node.get("pattern")
+    pattern = for_validator(written) if isinstance(written, str) else None
+    if pattern is not None:
+        schema["pattern"] = pattern
+    elif node.get("format") == "ipv4":
+        schema["pattern"] = IPV4
+
+
 def _add_type(schema: dict[str, JsonValue], node: JsonObject) -> None:
     union = {text_at(branch, "type") for branch in list_at(node, "oneOf") if isinstance(branch, Mapping)}
     if node.get(_INT_OR_STRING) is True or node.get("format") == "int-or-string" or union == {"integer", "string"}:
@@ -68,7 +84,9 @@ def _add_type(schema: dict[str, JsonValue], node: JsonObject) -> None:
 
 
 def _add_bounds(schema: dict[str, JsonValue], node: JsonObject) -> None:
-    """Draft 4 wrote an exclusive bound as a flag beside the bound."""
+    """Draft 4 wrote an exclusive bound as a flag beside the bound.  The server rounds where a factor is no whole number."""
+    if isinstance(node.get("multipleOf"), int):
+        schema["multipleOf"] = node["multipleOf"]
     for bound, exclusive in (("minimum", "exclusiveMinimum"), ("maximum", "exclusiveMaximum")):
         value = node.get(exclusive)
         if value is True and bound in schema:
@@ -78,6 +96,8 @@ def _add_bounds(schema: dict[str, JsonValue], node: JsonObject) -> None:
 
 
 def _add_members(schema: dict[str, JsonValue], node: JsonObject, *, closed: bool) -> None:
+    # Server-side apply takes unknown members at any depth below a node that preserves them.
+    closed = closed and node.get(_PRESERVE) is not True
     items = node.get("items")
     if isinstance(items, Mapping):
         schema["items"] = json_schema(items, closed=closed)
@@ -99,17 +119,41 @@ def _add_members(schema: dict[str, JsonValue], node: JsonObject, *, closed: bool
 
 
 def _is_open(node: JsonObject) -> bool:
-    return node.get(_PRESERVE) is True or node.get(_EMBEDDED) is True or node.get("additionalProperties") is True
+    return node.get(_EMBEDDED) is True or node.get("additionalProperties") is True
 
 
 def _add_branches(schema: dict[str, JsonValue], node: JsonObject) -> None:
     if isinstance(schema.get("type"), list) and "integer" in list_at(schema, "type"):
         # The branches of int-or-string say what the type says already.
         return
-    for name in ("allOf", "anyOf", "oneOf"):
+    for name in _BRANCHES:
         branches = [json_schema(branch, closed=False) for branch in list_at(node, name) if isinstance(branch, Mapping)]
         if branches and not (name == "oneOf" and schema.get("type") == ["number", "string"]):
             schema[name] = branches
+    # A branch that allows more here than on the server would make these two allow less.
+    if "oneOf" in schema and not all(map(_is_exact, objects_at(node, "oneOf"))):
+        schema["allOf"] = [*list_at(schema, "allOf"), {"anyOf": schema.pop("oneOf")}]
     negated = node.get("not")
-    if isinstance(negated, Mapping):
+    if isinstance(negated, Mapping) and _is_exact(negated):
         schema["not"] = json_schema(negated, closed=False)
+
+
+def _is_exact(node: JsonObject) -> bool:
+    """True when nothing in it is left to the server."""
+    if "format" in node or isinstance(node.get("multipleOf"), float) or for_validator(text_at(node, "pattern")) is None:
+        return False
+    return all(_is_exact(below) for _, below in children_of(node))
+
+
+def children_of(node: JsonObject) -> Iterator[tuple[tuple[str | int, ...], JsonObject]]:
+    """The schemas in a schema, with the steps that lead to them."""
+    for name, member in object_at(node, "properties").items():
+        if isinstance(member, Mapping):
+            yield ("properties", name), member
+    for name in ("items", "additionalProperties", "not"):
+        member = node.get(name)
+        if isinstance(member, Mapping):
+            yield (name,), member
+    for name in _BRANCHES:
+        for place, branch in enumerate(objects_at(node, name)):
+            yield (name, place), branch

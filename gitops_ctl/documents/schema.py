@@ -4,21 +4,32 @@ No cluster is asked.  A kind of a group that is known as a whole must be in it; 
 somebody else, so they are a warning.
 """
 
+import re
 from collections.abc import Iterable, Iterator
 
+from gitops_ctl.api import patterns
 from gitops_ctl.api.names import API_VERSION, CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.builtin import builtin_kinds
 from gitops_ctl.documents.crds import CRD, crd_flaws, kinds_of, schema_of
 from gitops_ctl.documents.kindschema import KindSchema, SchemaRefusedError
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.problem import Problem
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
 
 _OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP)
+_DNS_NAMED = {
+    "": ("ConfigMap", "Namespace", "PersistentVolumeClaim", "Pod", "Secret", "Service", "ServiceAccount"),
+    "apps": ("DaemonSet", "Deployment", "StatefulSet"),
+    "batch": ("CronJob", "Job"),
+    "networking.k8s.io": ("Ingress", "NetworkPolicy"),
+}
+"""Kinds whose names are those of DNS, as are those of all custom kinds; others, such as roles, allow more."""
+_BYTES = {"v1/Secret": "data", "v1/ConfigMap": "binaryData"}
 
 
 class SchemaCatalog:
@@ -65,7 +76,7 @@ class SchemaCatalog:
         """Name of the resource; for kinds that are not known here the usual form of it."""
         crd = self._crds.get(gvk)
         known = builtin_kinds().plural_of(gvk) if crd is None else text_at(crd, "spec", "names", "plural")
-        return known or f"{gvk.kind.lower()}s"
+        return known or _usual_plural(gvk.kind.lower())
 
     def check(self, document: Document) -> list[Problem]:
         """What the schema says about a document."""
@@ -83,6 +94,8 @@ class SchemaCatalog:
         if schema.namespaced is False and document.id.namespace:
             message = f"{document.gvk.kind} is cluster-scoped and has no namespace"
             yield Flaw(ErrorCode.SCHEMA, message, "/metadata/namespace", "remove the namespace")
+        if not self._lenient:
+            yield from self._beyond_the_schema(document)
         try:
             yield from schema.flaws(document.tree, nulls=document.nulls)
         except SchemaRefusedError as error:
@@ -91,6 +104,21 @@ class SchemaCatalog:
                 f"the schema of {document.gvk.kind} cannot be used: {error}",
                 severity="warning",
             )
+
+    def _beyond_the_schema(self, document: Document) -> Iterator[Flaw]:
+        """What the server is sure to refuse; a Sync hears it from the server itself."""
+        gvk = document.gvk
+        is_dns = gvk in self._crds or gvk.kind in _DNS_NAMED.get(gvk.group, ())
+        if is_dns and not re.fullmatch(patterns.OPTIONAL_NAME, document.id.name):
+            message = "metadata.name is no name of DNS: lower-case letters and digits, with - and . between them"
+            yield Flaw(ErrorCode.SCHEMA, message, "/metadata/name")
+        member = _BYTES.get(str(gvk))
+        for key, value in object_at(document.tree, member).items() if member else ():
+            if isinstance(value, str) and (len(value) - value.count("\n") - value.count("\r")) % 4:
+                message = f"{member}.{key} is no base64: its length is no multiple of 4"
+                yield Flaw(
+                    ErrorCode.SCHEMA, message, pointer_of((str(member), key)), "encode it with base64, with its padding"
+                )
 
     def _find(self, gvk: GroupVersionKind) -> KindSchema | None:
         builtin = builtin_kinds()
@@ -122,6 +150,12 @@ class SchemaCatalog:
 def is_crd(document: Document) -> bool:
     """True for a CustomResourceDefinition."""
     return document.id.group_kind == CRD
+
+
+def _usual_plural(name: str) -> str:
+    if re.search("[^aeiou]y$", name):
+        return f"{name[:-1]}ies"
+    return f"{name}es" if name.endswith(("s", "x", "z", "ch", "sh")) else f"{name}s"
 
 
 def _our_schema(gvk: GroupVersionKind) -> KindSchema | None:

@@ -3,6 +3,8 @@
 In scope: which schema, findings with places and fixes, keyed lists, refused schemas.  Out of scope: rules and policies.
 """
 
+import json
+
 import pytest
 
 from gitops_ctl.core.codes import ErrorCode
@@ -218,6 +220,56 @@ def test_Y11_patterns_that_need_backtracking_are_refused_in_the_definition(patte
     assert codes(check(definition)) == [ErrorCode.SCHEMA_REFUSED]
     warned = check(widget("{a: x}"), crds=(definition,))
     assert [(one.code, one.severity) for one in warned] == [(ErrorCode.SCHEMA_REFUSED, "warning")]
+
+
+def with_spec(spec):
+    return crd(json.dumps({"type": "object", "properties": {"spec": spec}}))
+
+
+TEXT = {"type": "string"}
+DEFAULTED = {"type": "object", "properties": {"a": {**TEXT, "default": "x"}}}
+ACCEPTED_PATTERNS = {
+    "^[[:alpha:]]+$": "ab", r"^\<a\>$": "<a>", r"^[\w-.]+$": "a-.", "^{{.*}}$": "{{a}}", r"^\Q(.\E$": "(.",
+    r"^[\pL\d]{1,1000}$": "a1", "^[a&&]+$": "&", r"^[^\s]$": "\u00a0", r"^[(]\(?=$": "(=", r"^\101$": "A",
+    "^.$": "\r",
+}  # fmt: skip
+
+
+@pytest.mark.parametrize(
+    ("spec", "value"),
+    [
+        *(({**TEXT, "pattern": pattern}, value) for pattern, value in ACCEPTED_PATTERNS.items()),
+        ({**DEFAULTED, "anyOf": [{"required": ["a"]}]}, {}),
+        ({**DEFAULTED, "minProperties": 1}, {}),
+        ({"x-kubernetes-preserve-unknown-fields": True, "properties": {"in": DEFAULTED}}, {"in": {"z": 1}}),
+        ({"type": "array", "items": {**TEXT, "default": "x"}}, [None]),
+        ({**TEXT, "oneOf": [{"format": "ipv4"}, {"format": "ipv6"}]}, "192.0.2.1"),
+        ({**TEXT, "not": {"pattern": "[[:digit:]]"}}, "a"),
+        ({**TEXT, "format": "ipv4"}, "192.0.2.001"),
+    ],
+)
+def test_what_the_server_accepts_is_no_finding(spec, value):
+    definition = with_spec(spec)
+    assert check(definition) == check(widget(json.dumps(value)), crds=(definition,)) == []
+
+
+def test_defaults_that_multiply_are_left_to_the_server():
+    spec = TEXT
+    for _ in range(8):
+        spec = {"type": "array", "default": [None] * 10, "items": spec}
+    problems = check(widget("[null]"), crds=(with_spec(spec),))
+    assert [(one.code, one.severity) for one in problems] == [(ErrorCode.SCHEMA_REFUSED, "warning")]
+
+
+def test_names_addresses_and_base64_that_the_server_refuses_are_told_before():
+    def text(kind, name, rest="", version="v1"):
+        return document(f"apiVersion: {version}\nkind: {kind}\nmetadata: {{name: {name}}}\n{rest}")
+
+    assert [one.pointer for one in check(text("ConfigMap", "Bad_Name"))] == ["/metadata/name"]
+    assert check(text("Role", "Good_Name", version="rbac.authorization.k8s.io/v1")) == []
+    assert [one.pointer for one in check(text("Secret", "a", 'data: {a: abcde, b: "YW\\nI=\\n"}'))] == ["/data/a"]
+    (problem,) = check(widget("192.0.2.999"), crds=(with_spec({**TEXT, "format": "ipv4"}),))
+    assert problem.message == "spec is no IPv4 address"
 
 
 def test_every_builtin_schema_can_be_used():
