@@ -5,7 +5,7 @@ what is applied would depend on the order of lines.  Matching takes time linear 
 """
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Final
 
@@ -45,32 +45,26 @@ class _Segment:
 @dataclass(frozen=True, slots=True)
 class _Pattern:
     segments: tuple[_Segment | None, ...]
-    """None stands for any number of folders."""
+    """None stands for any number of folders; no two of them follow each other."""
 
     only_folders: bool
 
-    def hides(self, names: list[str]) -> bool:
-        """True when the path, or one of the folders it lies in, matches."""
-        reached = {0}
-        for count, name in enumerate(names, start=1):
-            reached = self._after(name, self._closed(reached))
-            is_folder = count < len(names)
-            if len(self.segments) in self._closed(reached) and (is_folder or not self.only_folders):
-                return True
-        return False
+    def enter(self, names: list[str]) -> set[int] | None:
+        """The segments that a name in this folder may match; None when the folder, or one above it, matches itself."""
+        reached = self._closed({0})
+        for name in names:
+            reached = self._closed(self._after(name, reached))
+            if len(self.segments) in reached:
+                return None
+        return reached
 
     def _closed(self, reached: set[int]) -> set[int]:
-        closed = set(reached)
-        for place, segment in enumerate(self.segments):
-            if place in closed and segment is None and place + 1 < len(self.segments):
-                closed.add(place + 1)
-        return closed
+        last = len(self.segments) - 1
+        return reached | {place + 1 for place in reached if place < last and self.segments[place] is None}
 
     def _after(self, name: str, reached: set[int]) -> set[int]:
         after: set[int] = set()
         for place in reached:
-            if place == len(self.segments):
-                continue
             segment = self.segments[place]
             if segment is None:
                 after.add(place)
@@ -88,12 +82,30 @@ class IgnoreRules:
     folder: str
     patterns: tuple[_Pattern, ...]
     problems: tuple[Problem, ...] = ()
+    _open: dict[str, list[_Pattern] | None] = field(default_factory=dict, compare=False, repr=False)
+    """Of the folder that was asked about last: paths come in their order."""
 
-    def hides(self, path: str) -> bool:
+    def hides(self, path: str, *, is_folder: bool = False) -> bool:
         """True when `path`, which lies below the folder, is left out."""
         below = path[len(self.folder) + 1 :] if self.folder else path
-        names = below.split("/")
-        return any(pattern.hides(names) for pattern in self.patterns)
+        folder, _, name = below.rpartition("/")
+        if folder not in self._open:
+            self._open.clear()
+            self._open[folder] = self._open_in(folder.split("/") if folder else [])
+        patterns = self._open[folder]
+        ends = (one.segments[-1] for one in patterns or () if is_folder or not one.only_folders)
+        return patterns is None or any(end is None or end.matches(name) for end in ends)
+
+    def _open_in(self, names: list[str]) -> list[_Pattern] | None:
+        """The patterns of which only the last segment is left to match in a folder; None when the folder is left out."""
+        found = []
+        for pattern in self.patterns:
+            reached = pattern.enter(names)
+            if reached is None:
+                return None
+            if len(pattern.segments) - 1 in reached:
+                found.append(pattern)
+        return found
 
 
 def parse_ignore(data: bytes, *, folder: str) -> IgnoreRules:
@@ -101,7 +113,7 @@ def parse_ignore(data: bytes, *, folder: str) -> IgnoreRules:
     file = f"{folder}/{IGNORE_FILE}" if folder else IGNORE_FILE
     patterns: list[_Pattern] = []
     problems: list[Problem] = []
-    for number, raw in enumerate(data.decode(errors="replace").splitlines(), start=1):
+    for number, raw in enumerate(data.decode("utf-8-sig", errors="replace").splitlines(), start=1):
         line = raw.rstrip()
         if not line or line.startswith("#"):
             continue
@@ -142,10 +154,10 @@ def _pattern(line: str, *, count: int) -> _Pattern:
     names = [name for name in line.strip("/").split("/") if name]
     if not names:
         raise ValueError("the pattern names nothing")
-    is_anchored = line.startswith("/") or len(names) > 1
-    segments = [None if name == _ANY_FOLDERS else _segment(name) for name in names]
-    if not is_anchored:
-        segments.insert(0, None)
+    if not line.startswith("/") and len(names) == 1:
+        names.insert(0, _ANY_FOLDERS)
+    once = [name for before, name in zip(["", *names], names, strict=False) if not before == name == _ANY_FOLDERS]
+    segments = [None if name == _ANY_FOLDERS else _segment(name) for name in once]
     return _Pattern(tuple(segments), line.endswith("/"))
 
 

@@ -106,11 +106,11 @@ def select(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], byt
     for entry in listed:
         if _is_skipped(entry.path, below=path) and not _is_linked_ignore_file(entry, below=path):
             continue
-        if _is_ignored(entry.path, by_folder):
+        if _is_ignored(entry, by_folder):
             if is_document_name(entry.path):
                 hidden.append(entry)
             continue
-        problem = _path_problem(entry, read)
+        problem = path_problem(entry, read=read)
         if problem is not None:
             problems.append(problem)
         elif is_document_name(entry.path):
@@ -180,23 +180,29 @@ def _is_linked_ignore_file(entry: Entry, *, below: str) -> bool:
     return is_symlink(entry) and has_ignore_name(entry.path) and not _is_skipped(folder, below=below)
 
 
-def _is_ignored(file: str, by_folder: dict[str, IgnoreRules]) -> bool:
+def _is_ignored(entry: Entry, by_folder: dict[str, IgnoreRules]) -> bool:
     if not by_folder:
         return False
-    folder = file
+    folder = entry.path
     while folder:
         folder = folder.rpartition("/")[0]
         rules = by_folder.get(folder)
-        if rules is not None and rules.hides(file):
+        if rules is not None and rules.hides(entry.path, is_folder=entry.mode & _FORMAT == SUBMODULE):
             return True
     return False
 
 
-def _path_problem(entry: EntryT, read: Callable[[EntryT], bytes]) -> Problem | None:
-    sound = entry.path.isprintable() and "\\" not in entry.path and len(entry.path) <= LONGEST_PATH
-    if entry.mode & _FORMAT == _REGULAR and sound:
+def shown_name(path: str) -> str:
+    """The path as findings name it: with escapes when it is not sound."""
+    sound = path.isprintable() and "\\" not in path and len(path) <= LONGEST_PATH
+    return path if sound else path.encode("unicode_escape").decode()[:LONGEST_PATH]
+
+
+def path_problem(entry: EntryT, *, read: Callable[[EntryT], bytes]) -> Problem | None:
+    """Why an entry is not read as a file; None when it is, or when it could be no document."""
+    shown = shown_name(entry.path)
+    if entry.mode & _FORMAT == _REGULAR and shown == entry.path:
         return None
-    shown = entry.path if sound else entry.path.encode("unicode_escape").decode()[:LONGEST_PATH]
     # Whatever its name: it may stand for a folder of documents, whose objects would look removed (gitops.md, section 2.2).
     if is_symlink(entry):
         target = read(entry)[:_LONGEST_TARGET].decode(errors="replace")

@@ -1,11 +1,13 @@
 """Patterns of `.gitops-ctlignore`: as in `.gitignore`, without negation."""
 
 import subprocess
+import time
 
 import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.ignore import parse_ignore
+from gitops_ctl.documents.tree import SUBMODULE, TreeFile, select
 
 PATHS = (
     "values.yaml", "a/values.yaml", "a/b/values.yaml", "a/b/c/x.yaml", "b/x.yaml", "build/x.yaml", "a/build/x.yaml",
@@ -50,3 +52,19 @@ def test_a_line_that_cannot_be_understood_is_an_error_with_its_line(line):
 def test_a_pattern_of_many_stars_takes_no_time():
     rules = parse_ignore(("*a" * 200 + "b\n" + "**/a/" * 90 + "x\n").encode(), folder="")
     assert not rules.hides("/".join(["a" * 200] * 60))
+
+
+def test_a_byte_order_mark_is_no_part_of_the_first_pattern():
+    assert parse_ignore(b"\xef\xbb\xbfa.yaml\n", folder="").hides("a.yaml")
+
+
+def test_a_pattern_for_folders_hides_a_submodule_and_no_symlink():
+    entries = [TreeFile(".gitops-ctlignore", 0o100644), TreeFile("a/vendor", SUBMODULE), TreeFile("vendor", 0o120000)]
+    assert [one.file for one in select(entries, path="", read=lambda _: b"vendor/").problems] == ["vendor"]
+
+
+def test_the_longest_patterns_cost_little_for_each_path():
+    rules = parse_ignore(("**/" * 165 + "x\n").encode() * 1000, folder="")
+    started = time.process_time()
+    assert not any(rules.hides(f"a/b/c/{number}.yaml") for number in range(50))
+    assert time.process_time() - started < 1
