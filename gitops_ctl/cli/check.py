@@ -3,7 +3,7 @@
 import sys
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import chdir
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -11,23 +11,22 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.names import WORKER_GROUP
+from gitops_ctl.cli.checktarget import Scope, open_repository, target_of
 from gitops_ctl.cli.findings import FORMS, Findings, write_findings
 from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.documents.checkcache import CheckCache
 from gitops_ctl.documents.repository import Accepted, CheckReport, CheckRequest, check_repository
 from gitops_ctl.documents.tree import is_document_name
-from gitops_ctl.documents.worktree import repository_root
 from gitops_ctl.scheduling.options import Options
 
 if TYPE_CHECKING:
-    import pygit2
+    from gitops_ctl.documents.collection import DocumentSet
 
-_STDIN = "-"
 _REFERENCES: Final = "gitops-ctl-topology-references"
 """The admission policy whose parameter object `--worker-namespace` stands for."""
 _ABOUT: Final = frozenset({GroupKind(WORKER_GROUP, "TopologySource")})
@@ -100,17 +99,18 @@ def check(  # noqa: PLR0913 - one parameter for each option
     """Check the documents below each PATH (default: this folder).
 
     Given files, as a pre-commit hook does, the whole repository is read and findings in these files are shown; `-` reads
-    the names from stdin.  Exit code 0: nothing wrong, or warnings only; 1: errors.
+    the names from stdin.  What Git ignores is left out unless it is named.  Exit code 0: nothing wrong, or warnings only; 1: errors.
 
     Without Nodes, inventories are judged as far as they can be without a cluster.
     """
     if cluster and nodes_file is not None:
         raise click.UsageError("--nodes and --cluster exclude each other")
     nodes = _live_nodes(kubeconfig, context) if cluster else _nodes_in(nodes_file)
-    target = _target(paths, changed=changed)
+    target = target_of(paths, changed=changed)
     request = CheckRequest(
         root=target.root,
         folders=target.folders,
+        without=target.without,
         policies=_policy_files(policies),
         accepted=_accepted(target.root, against) if against else None,
         params={_REFERENCES: {"data": {"workerNamespace": options.worker_namespace}}},
@@ -128,44 +128,9 @@ def check(  # noqa: PLR0913 - one parameter for each option
     return 1 if findings.errors or (strict and findings.problems) else 0
 
 
-@dataclass(frozen=True, slots=True)
-class _Target:
-    """What is read, and which files findings are shown for (None: all)."""
-
-    root: Path
-    folders: tuple[str, ...]
-    only: frozenset[str] | None
-
-
-def _target(paths: Sequence[str], *, changed: bool) -> _Target:
-    names = [name for path in paths for name in (_names_from_stdin() if path == _STDIN else [path])]
-    chosen = [Path(name) for name in names] or ([] if _STDIN in paths else [Path()])
-    for path in chosen:
-        if not path.exists() and path.suffix == "":
-            raise click.BadParameter(f"there is no {path}", param_hint="PATH")
-    root = repository_root(chosen[0] if chosen else Path())
-    inside = [_below(root, path) for path in chosen]
-    folders = tuple(name for name, path in zip(inside, chosen, strict=True) if path.is_dir())
-    files = frozenset(name for name, path in zip(inside, chosen, strict=True) if not path.is_dir())
-    if changed:
-        return _Target(root, folders or ("",), _changed_files(root) | files)
-    return _Target(root, folders, None) if folders and not files else _Target(root, ("",), files)
-
-
-def _names_from_stdin() -> list[str]:
-    return [line for line in sys.stdin.read().splitlines() if is_document_name(line)]
-
-
-def _below(root: Path, path: Path) -> str:
-    whole = path.resolve()
-    if whole != root and root not in whole.parents:
-        raise click.BadParameter(f"{path} is not in the repository {root}", param_hint="PATH")
-    return "" if whole == root else whole.relative_to(root).as_posix()
-
-
-def _findings(report: CheckReport, target: _Target) -> Findings:
+def _findings(report: CheckReport, target: Scope) -> Findings:
     """The report with paths as the person sees them from the current folder."""
-    shown = [one for one in report.problems if target.only is None or one.file in target.only]
+    shown = [one for one in report.problems if target.shows(one.file)]
     prefix = _prefix(target.root)
     return Findings(
         problems=tuple(replace(one, file=prefix + one.file) for one in shown),
@@ -185,27 +150,19 @@ def _prefix(root: Path) -> str:
 def _policy_files(paths: Sequence[Path]) -> tuple[Path, ...]:
     found: list[Path] = []
     for path in paths:
-        found.extend(sorted(one for one in path.rglob("*") if is_document_name(one.name)) if path.is_dir() else [path])
+        files = sorted(one for one in path.rglob("*") if is_document_name(one.name)) if path.is_dir() else [path]
+        if not files:
+            raise click.BadParameter(f"there is no document in {path}", param_hint="--policies")
+        found.extend(files)
     return tuple(found)
-
-
-def _changed_files(root: Path) -> frozenset[str]:
-    # Only this option needs Git; libgit2 takes longer to load than a run takes that finds everything known.
-    import pygit2  # noqa: PLC0415
-
-    repository = _repository(root)
-    base = Path(repository.workdir).resolve()
-    clean = (pygit2.enums.FileStatus.CURRENT, pygit2.enums.FileStatus.IGNORED)
-    changed = [base / path for path, status in repository.status().items() if status not in clean]
-    return frozenset(path.relative_to(root).as_posix() for path in changed if root in path.parents)
 
 
 def _accepted(root: Path, revision: str) -> Accepted:
     """The documents of a revision, read when a policy needs them."""
-    from gitops_ctl.documents.index import DocumentCache, load_set  # noqa: PLC0415
+    from gitops_ctl.documents.index import load_by_unit  # noqa: PLC0415
     from gitops_ctl.git.store import ObjectStore  # noqa: PLC0415
 
-    repository = _repository(root)
+    repository = open_repository(root)
     try:
         tree = str(repository.revparse_single(f"{revision}^{{tree}}").id)
     except (KeyError, ValueError) as error:
@@ -213,21 +170,11 @@ def _accepted(root: Path, revision: str) -> Accepted:
     base = Path(repository.workdir).resolve()
     path = "" if base == root else root.relative_to(base).as_posix()
 
-    def read() -> dict[ObjectId, JsonObject]:
+    def read() -> "DocumentSet":
         with ObjectStore.open(Path(repository.path)) as store:
-            found = load_set(store, tree=tree, path=path, cache=DocumentCache())
-        return {name: document.tree for name, document in found.by_id.items()}
+            return load_by_unit(store, tree=tree, root=path)
 
     return Accepted(tree, read)
-
-
-def _repository(root: Path) -> "pygit2.Repository":
-    import pygit2  # noqa: PLC0415
-
-    found = pygit2.discover_repository(str(root))
-    if found is None:
-        raise click.UsageError(f"{root} is in no Git repository")
-    return pygit2.Repository(found)
 
 
 Nodes = Mapping[str, Mapping[str, str]]

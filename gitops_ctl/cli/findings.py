@@ -1,13 +1,18 @@
 """Findings in the forms that people, scripts, code scanning and GitHub's annotations read."""
 
+import re
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, TextIO
+from urllib.parse import quote
 
 from gitops_ctl import __version__
 from gitops_ctl.cli.output import API_VERSION, clean, json_text
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.problem import Problem
+
+_COMMAND: Final = re.compile(r"^\s*:(?=:)|##(?=\[)")
+"""What a runner of GitHub takes for a command in a log: `::` at the start of a line, `##[` anywhere."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,8 +46,12 @@ class Findings:
         if self.hidden:
             text += f"; {_count(len(self.hidden), 'file')} ignored"
         if self.server_only:
-            text += f"; left to the API server: {', '.join(self.server_only)}"
+            text += f"; {self.left_to_the_server}"
         return text
+
+    @property
+    def left_to_the_server(self) -> str:
+        return f"left to the API server: {', '.join(self.server_only)}"
 
 
 def write_findings(findings: Findings, *, form: str, stream: TextIO) -> None:
@@ -51,8 +60,18 @@ def write_findings(findings: Findings, *, form: str, stream: TextIO) -> None:
 
 
 def _as_text(findings: Findings) -> str:
-    blocks = ["\n".join(clean(line) for line in problem.render().splitlines()) + "\n" for problem in findings.problems]
-    return "\n".join([*blocks, f"{findings.summary}\n"])
+    blocks = [
+        replace(
+            one, message=_inert(one.message), file=_inert(one.file), pointer=_inert(one.pointer), hint=_inert(one.hint)
+        ).render()
+        for one in findings.problems
+    ]
+    return "\n\n".join([*blocks, f"{_inert(findings.summary)}\n"])
+
+
+def _inert(text: str) -> str:
+    """Text of a document, which can then begin neither a line nor a command."""
+    return _COMMAND.sub(r"\g<0> ", clean(text))
 
 
 def _as_json(findings: Findings) -> str:
@@ -90,13 +109,16 @@ def _as_sarif(findings: Findings) -> str:
     codes = sorted({problem.code for problem in findings.problems}, key=lambda code: code.value.number)
     rules = [{"id": code.label, "name": code.slug, "help": {"text": code.fix}} for code in codes]
     driver = {"name": "gitops-ctl", "version": __version__, "rules": rules}
-    run = {"tool": {"driver": driver}, "results": [_sarif_result(problem) for problem in findings.problems]}
+    run: dict[str, object] = {"tool": {"driver": driver}, "results": [_sarif_result(one) for one in findings.problems]}
+    if findings.server_only:
+        note = {"level": "note", "message": {"text": findings.left_to_the_server}}
+        run["invocations"] = [{"executionSuccessful": True, "toolExecutionNotifications": [note]}]
     tree = {"$schema": "https://json.schemastore.org/sarif-2.1.0.json", "version": "2.1.0", "runs": [run]}
     return json_text(tree)
 
 
 def _sarif_result(problem: Problem) -> JsonObject:
-    place: dict[str, object] = {"artifactLocation": {"uri": problem.file}}
+    place: dict[str, object] = {"artifactLocation": {"uri": quote(problem.file, errors="surrogateescape")}}
     if problem.line:
         place["region"] = {"startLine": problem.line, "startColumn": max(1, problem.column)}
     location: dict[str, object] = {"physicalLocation": place}
@@ -111,7 +133,8 @@ def _sarif_result(problem: Problem) -> JsonObject:
 
 
 def _as_github(findings: Findings) -> str:
-    return "".join(_annotation(problem) for problem in findings.problems)
+    notice = f"::notice title=policies::{_data(findings.left_to_the_server)}\n" if findings.server_only else ""
+    return "".join(_annotation(problem) for problem in findings.problems) + notice
 
 
 def _annotation(problem: Problem) -> str:

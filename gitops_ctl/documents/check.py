@@ -17,6 +17,7 @@ from gitops_ctl.documents.holds import HoldQuestion, hold_of
 from gitops_ctl.documents.identity import fill_identity, has_identity, uncommitted
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.ours import check_ours
+from gitops_ctl.documents.policymatch import Subject
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import Node, check_references, references_of
 from gitops_ctl.documents.rules import check_rules
@@ -30,8 +31,8 @@ _SOURCE = GroupKind(GROUP, "GitSource")
 class PolicyJudge(Protocol):
     """What evaluates admission policies: a `PolicyGuard`, which most runs do not need."""
 
-    def judge(self, document: Document, *, resource: str, before: JsonObject | None) -> list[Flaw]:
-        """What the policies say against a document; `resource` is the plural of its kind."""
+    def flaws(self, subject: Subject) -> list[Flaw]:
+        """What the policies say against an object."""
         ...
 
 
@@ -54,9 +55,11 @@ class Checker:
             # It refuses no commit: what is missing may come in another one.
             found.append(document.problem(replace(hold, severity="warning")))
         if self.policies is not None and document.id.group_kind not in GIT_ONLY_KINDS:
-            resource = self.catalog.plural_of(document.gvk)
-            flaws = self.policies.judge(document, resource=resource, before=before)
-            found.extend(document.problem(flaw) for flaw in flaws)
+            gvk, catalog = document.gvk, self.catalog
+            subject = Subject(
+                document.tree, before, gvk.group, gvk.version, catalog.plural_of(gvk), catalog.is_namespaced(gvk)
+            )
+            found.extend(document.problem(flaw) for flaw in self.policies.flaws(subject))
         return found
 
 

@@ -15,6 +15,7 @@ import msgspec
 
 from gitops_ctl import __version__
 from gitops_ctl.documents.filereport import FileReport, Row, report_from
+from gitops_ctl.documents.units import SyncPath
 from gitops_ctl.documents.worktree import Stamp
 
 _RACY_NS: Final = 2 * 10**9
@@ -33,16 +34,22 @@ class StoredRun:
     """What the last run left.
 
     Attributes:
-        key: of the program, the schemas and the policies that made the reports.
+        program: `program_key` of what made all of this.
+        key: of the schemas and the policies that made the reports.
         rows: stamp and report by path.
         crds: files that hold CustomResourceDefinitions.
         scanned_ns: when the stamps were taken.
+        syncs: of the files that hold Syncs.
+        ends_ns: of reports that depend on more than the bytes: from when on they are made again.
     """
 
+    program: str = ""
     key: str = ""
     rows: dict[str, tuple[Stamp, Row]] = field(default_factory=dict)
     crds: frozenset[str] = frozenset()
     scanned_ns: int = 0
+    syncs: dict[str, tuple[SyncPath, ...]] = field(default_factory=dict)
+    ends_ns: dict[str, int] = field(default_factory=dict)
 
     def digest_of(self, path: str, stamp: Stamp) -> str:
         """Digest of the bytes of a file that has not changed since; empty when that is not certain."""
@@ -51,10 +58,12 @@ class StoredRun:
             return ""
         return found[1].digest
 
-    def report_of(self, path: str, digest: str, *, key: str) -> FileReport | None:
+    def report_of(self, path: str, digest: str, *, key: str, now_ns: int) -> FileReport | None:
         """The stored report for these bytes and this key."""
         found = self.rows.get(path)
         if found is None or found[1].digest != digest or key != self.key:
+            return None
+        if path in self.ends_ns and not self.scanned_ns <= now_ns < self.ends_ns[path]:
             return None
         try:
             return report_from(path, row=found[1])

@@ -4,7 +4,7 @@ Objects are independent: an error holds the object of its document and stops pru
 """
 
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 
@@ -13,8 +13,8 @@ from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, Place, load
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS
-from gitops_ctl.documents.tree import TreeFile, select
-from gitops_ctl.documents.units import declared_twice, unit_folders, unit_of
+from gitops_ctl.documents.tree import Selection, TreeFile, select
+from gitops_ctl.documents.units import Units, declared_twice, select_as_syncs, sync_paths
 from gitops_ctl.documents.worktree import bytes_of, control_files, scan
 
 _GIT_ONLY_NAMES = frozenset(kind.kind for kind in GIT_ONLY_KINDS)
@@ -35,6 +35,7 @@ class DocumentSet:
         hidden_broken: hidden files of which not every document could be read, so that they may declare more.
         git_only: trust policies and consents; checked, never applied.
         twins: further documents of an identity in other files; errors, unless each is of another Sync.
+        units: the Syncs among the documents, when the set was put together by unit.
     """
 
     tree: str
@@ -47,6 +48,7 @@ class DocumentSet:
     hidden_broken: frozenset[str] = frozenset()
     git_only: tuple[Document, ...] = ()
     twins: tuple[Document, ...] = ()
+    units: Units = field(default_factory=Units)
 
     @cached_property
     def by_id(self) -> Mapping[ObjectId, Document]:
@@ -124,16 +126,19 @@ def assemble(
 ) -> DocumentSet:
     """Load the documents among the entries and put them together.
 
-    `control` are trust policy and consents.  `by_unit`: each Sync among the documents may declare an identity of its own.
+    `control` are trust policy and consents.  `by_unit`: each Sync among the documents reads its folder as it would in a
+    cluster, and may declare an identity of its own.
     """
-    selection = select(entries, path=path, read=reader.read)
+    selection, units = (
+        _by_unit(reader, entries, path) if by_unit else (select(entries, path=path, read=reader.read), Units())
+    )
     loaded = [reader.load(entry) for entry in (*selection.files, *control)]
     hidden = {entry.path: reader.load(entry) for entry in selection.hidden}
     found = [document for one in loaded for document in one.documents]
     git_only = [document for document in found if _is_git_only(document)]
     documents, twins, repeated = _split_repeated(
         [document for document in found if not _is_git_only(document)] if git_only else found,
-        folders=unit_folders(found) if by_unit else frozenset(),
+        units=units,
     )
     problems = in_reading_order(
         in_charts((*selection.problems, *(problem for one in loaded for problem in one.problems), *repeated))
@@ -151,11 +156,18 @@ def assemble(
         ),
         git_only=tuple(git_only),
         twins=twins,
+        units=units,
+    )
+
+
+def _by_unit(reader: FileReader, entries: Iterable[TreeFile], path: str) -> tuple[Selection[TreeFile], Units]:
+    return select_as_syncs(
+        entries, paths=[path], read=reader.read, syncs_in=lambda entry: sync_paths(reader.load(entry).documents)
     )
 
 
 def _split_repeated(
-    documents: Iterable[Document], *, folders: frozenset[str]
+    documents: Iterable[Document], *, units: Units
 ) -> tuple[tuple[Document, ...], tuple[Document, ...], tuple[Problem, ...]]:
     """The first declaration of each identity, its twins, and a problem for each further one of a unit (fault Y10)."""
     first: dict[ObjectId, Document] = {}
@@ -168,8 +180,8 @@ def _split_repeated(
             continue
         if known.file != document.file:
             twins.setdefault(document.place, document)
-        in_unit.setdefault((known.id, unit_of(known.file, folders=folders)), known)
-        known = in_unit.setdefault((document.id, unit_of(document.file, folders=folders)), document)
+        in_unit.setdefault((known.id, units.of(known.file)), known)
+        known = in_unit.setdefault((document.id, units.of(document.file)), document)
         if known is not document:
             flaw = declared_twice(document.id, file=document.file, first=(known.file, known.line))
             problems.append(document.problem(flaw))

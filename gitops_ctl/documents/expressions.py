@@ -22,7 +22,16 @@ from gitops_ctl.core.redact import redact_text
 MAX_EXPRESSION: Final = 16_384
 """Characters of one expression, somewhat above what the API server lets through."""
 
-_VALUES: Final = re.compile(r"\"(?:[^\"\\]|\\.)*\"|'(?:[^'\\]|\\.)*'|-?\d[\d.]*")
+_VALUES: Final = re.compile(r"\"(?:[^\"\\]|\\.)*\"?|'(?:[^'\\]|\\.)*'?|-?\d[\d.]*")
+_KNOWN_DETAILS: Final = ("Key not found in map", "No matching overloads found", "Index error")
+"""What follows the colon of these has its values in quotes, or as numbers; others go on with a value as it is."""
+_NO_CODE: Final = (
+    r"""//[^\n]*|[rR](?:"{3}.*?"{3}|'{3}.*?'{3}|"[^"]*"|'[^']*')"""
+    r"""|"{3}(?:\\.|[^\\])*?"{3}|'{3}(?:\\.|[^\\])*?'{3}|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'"""
+)
+_NAMES: Final = re.compile(rf"{_NO_CODE}|(?<![\w.?])(?P<name>[A-Za-z_]\w*)(?:\s*\.\s*(?P<member>\w+))?", re.DOTALL)
+_JSON_TYPES: Final = frozenset({"BOOL", "DOUBLE", "DYN", "INT", "LIST", "MAP", "NULL", "STRING"})
+_LONGEST_LINE: Final = 300
 _STATUS: Final = re.compile(r"^[A-Z_]+: (?:ERROR: )?(?:<input>:)?")
 
 
@@ -37,6 +46,11 @@ class Expression:
     text: str
     variables: frozenset[str]
     compiled: cel.Expression = field(repr=False, compare=False)
+
+    @property
+    def gives_json(self) -> bool:
+        """False when it is known to give what JSON cannot hold, such as a duration or an optional value."""
+        return set(re.findall(r"\w+", self.compiled.return_type().name())) <= _JSON_TYPES
 
     def is_true(self, binding: Mapping[str, JsonValue]) -> bool:
         """The boolean that the expression gives; names that are not bound are null.
@@ -55,7 +69,10 @@ class Expression:
         Raises:
             EvaluationError: it fails, exceeds its budget, or gives what JSON cannot hold.
         """
-        return _plain(self._evaluate(binding).plain_value())
+        try:
+            return _plain(self._evaluate(binding).plain_value())
+        except TypeError:
+            raise EvaluationError("it gives a value that JSON cannot hold") from None
 
     def _evaluate(self, binding: Mapping[str, JsonValue]) -> cel.Value:
         data = {name: binding.get(name) for name in self.variables}
@@ -82,7 +99,7 @@ def compile_expression(text: str, *, variables: Iterable[str]) -> Expression:
     try:
         compiled = _environment(names).compile(text)
     except (RuntimeError, ValueError) as error:
-        message = f"not a CEL expression: {_first_line(str(error))}"
+        message = f"not a CEL expression: {_first_line(str(error))[:_LONGEST_LINE]}"
         hint = "known are the standard functions and the extensions for strings, optional values and mathematics"
         raise Refused(message, code=ErrorCode.RULE, hint=hint) from None
     return Expression(text, names, compiled)
@@ -107,7 +124,30 @@ def readable(text: str, *, source: str = "") -> str:
     def keep(match: re.Match[str]) -> str:
         return match.group() if match.group().strip("\"'") in source else "…"
 
-    return redact_text(_VALUES.sub(keep, _first_line(text)))
+    line = _first_line(text)
+    if not line.startswith(_KNOWN_DETAILS):
+        line = line.partition(": ")[0]
+    return redact_text(_VALUES.sub(keep, line))[:_LONGEST_LINE]
+
+
+def names_in(text: str) -> set[str]:
+    """What an expression names outside of its texts and comments, also with the first member: `request`, `request.name`."""
+    found = [match for match in _NAMES.finditer(text) if match["name"]]
+    return {match["name"] for match in found} | {_with_member(match) for match in found}
+
+
+def written_out(text: str, *, meanings: Mapping[str, str]) -> str:
+    """The expression with other expressions in the place of names such as `variables.age`."""
+
+    def meaning(match: re.Match[str]) -> str:
+        found = meanings.get(_with_member(match))
+        return match.group() if found is None else f"({found}\n)"
+
+    return _NAMES.sub(meaning, text) if meanings else text
+
+
+def _with_member(match: re.Match[str]) -> str:
+    return ".".join(part for part in match.group("name", "member") if part)
 
 
 @cache
@@ -129,7 +169,7 @@ def _has_null_character(value: object) -> bool:
 
 def _first_line(text: str) -> str:
     line = text.strip().partition("\n")[0]
-    return _STATUS.sub("", line)[:300]
+    return _STATUS.sub("", line)
 
 
 def _type_name(result: cel.Value) -> str:

@@ -8,19 +8,25 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.batch import without_cycle_search
-from gitops_ctl.documents.check import Checker, PolicyJudge
 from gitops_ctl.documents.checkcache import digest_of
 from gitops_ctl.documents.filereport import FileReport
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.documents.references import Node, references_of
-from gitops_ctl.documents.schema import SchemaCatalog
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, POLICY_KINDS
+from gitops_ctl.documents.unitcheck import UnitChecker
+from gitops_ctl.documents.units import OldVersions, Units
+
+if TYPE_CHECKING:
+    from gitops_ctl.documents.guard import PolicyGuard
+
+_TRUST_LASTS_S: Final = 3600
+"""Keys expire while the bytes of a trust policy stay; to judge it at every run would take longer than all the rest."""
 
 _WORTH_A_POOL: Final = 400
 _CHUNKS_PER_PROCESS: Final = 4
@@ -31,17 +37,19 @@ class CheckInputs:
     """Everything besides the files; goes to other processes.
 
     Attributes:
-        crds: documents of all CustomResourceDefinitions.
+        crds, ignored_crds: the CustomResourceDefinitions of the files that count, and of those that are ignored.
         policies: admission policies and their bindings.
         params: parameter objects that are known without a server, by the name of their policy.
-        accepted: the accepted version of objects, by id.
+        accepted: the accepted version of objects.
     """
 
     root: Path
+    units: Units
     crds: tuple[Document, ...] = ()
+    ignored_crds: tuple[Document, ...] = ()
     policies: tuple[JsonObject, ...] = ()
     params: Mapping[str, JsonObject] = field(default_factory=dict)
-    accepted: dict[ObjectId, JsonObject] | None = None
+    accepted: OldVersions | None = None
 
 
 def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | None = None) -> list[FileReport]:
@@ -68,11 +76,16 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
 
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
     with without_cycle_search(), _judge(inputs) as judge:
-        checker = Checker(SchemaCatalog(crds=inputs.crds), judge)
-        return [_check_file(path, checker, inputs) for path in paths]
+        checker = UnitChecker(inputs.units, crds=inputs.crds, ignored_crds=inputs.ignored_crds, policies=judge)
+        reports = []
+        for path in paths:
+            unanswered = judge.unanswered if judge else 0
+            report = _check_file(path, checker, inputs)
+            reports.append(report._replace(lasts_s=0) if judge and judge.unanswered > unanswered else report)
+        return reports
 
 
-def _judge(inputs: CheckInputs) -> AbstractContextManager[PolicyJudge | None]:
+def _judge(inputs: CheckInputs) -> AbstractContextManager["PolicyGuard | None"]:
     if not inputs.policies:
         return nullcontext()
     # CEL is only needed where there are policies.
@@ -81,13 +94,12 @@ def _judge(inputs: CheckInputs) -> AbstractContextManager[PolicyJudge | None]:
     return PolicyGuard(inputs.policies, params=inputs.params)
 
 
-def _check_file(path: str, checker: Checker, inputs: CheckInputs) -> FileReport:
+def _check_file(path: str, checker: UnitChecker, inputs: CheckInputs) -> FileReport:
     data = (inputs.root / path).read_bytes()
     loaded = load(data, file=path)
-    accepted = inputs.accepted or {}
     found = list(loaded.problems)
     for document in loaded.documents:
-        found.extend(checker.check(document, before=accepted.get(document.id)))
+        found.extend(checker.check(document, before=inputs.accepted.of(document) if inputs.accepted else None))
     applied = [document for document in loaded.documents if document.id.group_kind not in GIT_ONLY_KINDS]
     return FileReport(
         path=path,
@@ -96,6 +108,7 @@ def _check_file(path: str, checker: Checker, inputs: CheckInputs) -> FileReport:
         nodes=tuple(Node(document.id, references_of(document.tree)) for document in applied),
         lines=tuple(document.line for document in applied),
         documents=len(loaded.documents),
+        lasts_s=_TRUST_LASTS_S if any(document.id.kind == "TrustPolicy" for document in loaded.documents) else None,
     )
 
 
@@ -107,12 +120,12 @@ def crds_in(root: Path, paths: Iterable[str]) -> tuple[Document, ...]:
     )
 
 
-def policies_in(paths: Iterable[Path]) -> tuple[JsonObject, ...]:
+def policies_in(paths: Sequence[Path]) -> tuple[JsonObject, ...]:
     """The admission policies and bindings in these files.
 
     Raises:
         OSError: a file cannot be read.
-        Refused: a file cannot be read as documents.
+        Refused: a file cannot be read as documents, or there is no policy in any of them.
     """
     trees: list[JsonObject] = []
     for path in paths:
@@ -121,4 +134,7 @@ def policies_in(paths: Iterable[Path]) -> tuple[JsonObject, ...]:
             if problem.is_error:
                 raise Refused(problem.message, code=problem.code, subject=f"{path}:{problem.line}", hint=problem.advice)
         trees.extend(document.tree for document in loaded.documents if document.id.group_kind in POLICY_KINDS)
+    if paths and not any(tree["kind"] == "ValidatingAdmissionPolicy" for tree in trees):
+        hint = "name a file or folder with admission policies"
+        raise Refused("there is no ValidatingAdmissionPolicy", code=ErrorCode.USAGE, subject=str(paths[0]), hint=hint)
     return tuple(trees)

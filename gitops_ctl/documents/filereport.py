@@ -29,6 +29,7 @@ class FileReport(NamedTuple):
         nodes: the sound documents with what they refer to, in the order of the file; Git-only kinds are not among them.
         lines: where each of them begins.
         documents: how many there are, Git-only ones included.
+        lasts_s: how long it may be taken over; None for as long as the bytes are the same.
     """
 
     path: str
@@ -37,6 +38,7 @@ class FileReport(NamedTuple):
     nodes: tuple[Node, ...]
     lines: tuple[int, ...]
     documents: int
+    lasts_s: int | None = None
 
     def to_row(self) -> Row:
         return Row(self.digest, tuple(map(_problem_row, self.problems)), self.nodes, self.lines, self.documents)

@@ -7,8 +7,7 @@ from typing import Final, Self
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.confined import Confined
-from gitops_ctl.documents.loader import Document
-from gitops_ctl.documents.policy import Subject, compile_policies, subject_of
+from gitops_ctl.documents.policy import Subject, compile_policies
 from gitops_ctl.documents.shape import Flaw
 
 DEADLINE_S: Final = 5.0
@@ -36,6 +35,8 @@ class PolicyGuard:
         trees, known = list(policies), dict(params or {})
         self._engine = compile_policies(trees, params=known)
         self._confined = Confined(_engine_of, (trees, known), deadline_s=deadline_s)
+        self.unanswered = 0
+        """How often the process gave no answer; the next try may get one."""
 
     @property
     def server_only(self) -> tuple[str, ...]:
@@ -49,10 +50,6 @@ class PolicyGuard:
     ) -> None:
         self.close()
 
-    def judge(self, document: Document, *, resource: str, before: JsonObject | None) -> list[Flaw]:
-        """What the policies say against a document; `resource` is the plural of its kind."""
-        return self.flaws(subject_of(document, resource=resource, before=before))
-
     def flaws(self, subject: Subject) -> list[Flaw]:
         """What the policies say against an object; one flaw when they do not come to an end."""
         if not self._engine.policies:
@@ -61,6 +58,7 @@ class PolicyGuard:
         if answer is not None:
             found: list[Flaw] = answer[0]
             return found
+        self.unanswered += 1
         message = f"the policies came to no end in {self._confined.deadline_s:g} s"
         return [Flaw(ErrorCode.RULE, message, hint="simplify the policy, or make the document smaller")]
 

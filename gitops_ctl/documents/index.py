@@ -4,6 +4,7 @@ Parsed files are kept by blob id, so a commit that changes one file parses one f
 source asks for a revision when it judges it, and a Sync asks for the same one a moment later.
 """
 
+import functools
 from collections import OrderedDict
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -17,7 +18,7 @@ from gitops_ctl.git.entries import DIRECTORY
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import DEFAULT_LIMITS, KnownFolders, TreeLimits, entry_at, walk_tree
 
-__all__ = ["DocumentCache", "DocumentSet", "first_errors", "load_directory", "load_set"]
+__all__ = ["DocumentCache", "DocumentSet", "first_errors", "load_by_unit", "load_directory", "load_set"]
 
 SETS: Final = 4
 """Whole sets that are kept; they share their documents with the parsed files."""
@@ -130,6 +131,22 @@ def load_set(
     found = assemble(FileReader(read, load_one), entries, path=folder, tree=tree)
     cache.keep_set(key, found, limits=tree_limits, dropped=dropped)
     return found
+
+
+def load_by_unit(store: ObjectStore, *, tree: str, root: str) -> DocumentSet:
+    """The documents of a whole repository as its Syncs read them, with paths that begin at the folder `root` of the tree.
+
+    Raises:
+        NotFound, Refused: as `load_set`.
+    """
+    walked = walk_tree(store, tree, path=root, limits=DEFAULT_LIMITS)
+    entries = [TreeFile(one.path.removeprefix(f"{root}/"), one.mode, one.id) for one in walked]
+
+    @functools.cache
+    def load_one(entry: TreeFile) -> Loaded:
+        return load(store.blob(entry.id), file=entry.path, blob=entry.id)
+
+    return assemble(FileReader(lambda entry: store.blob(entry.id), load_one), entries, path="", by_unit=True)
 
 
 def _first_link(store: ObjectStore, tree: str, folder: str) -> str:

@@ -1,8 +1,9 @@
 """Admission policies, evaluated before the push: one source text serves `gitops-ctl check`, the Sync and the API server.
 
 A ValidatingAdmissionPolicy is read as it is (gitops.md, section 5.1): `object`, `oldObject`, `request` and `variables` are
-bound.  What only a server can answer, such as parameters and who sends a request, makes a policy server-only: it is listed,
-not evaluated.  Only the boolean true passes; a failed evaluation is a failed rule unless the policy says `Ignore`.
+bound.  What only a server can answer, such as parameters, labels of a namespace and who sends a request, makes a policy
+server-only: it is listed, not evaluated.  Only the boolean true passes; a failed evaluation is a failed rule unless the policy
+says `Ignore`.
 """
 
 from collections.abc import Iterable, Iterator, Mapping
@@ -11,53 +12,34 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, list_at, object_at, objects_at, text_at
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.documents.expressions import EvaluationError, Expression, compile_condition, compile_expression
-from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.expressions import (
+    EvaluationError,
+    Expression,
+    compile_condition,
+    compile_expression,
+    names_in,
+    written_out,
+)
+from gitops_ctl.documents.policymatch import Subject, matches, needs_server
 from gitops_ctl.documents.problem import Severity
 from gitops_ctl.documents.shape import Flaw
+
+__all__ = ["Policy", "PolicyEngine", "Subject", "compile_policies"]
 
 _POLICY: Final = "ValidatingAdmissionPolicy"
 _BINDING: Final = "ValidatingAdmissionPolicyBinding"
 _PARAMS: Final = "params"
 _VARIABLES: Final = ("object", "oldObject", "request", "variables", _PARAMS)
-_SERVER_WORDS: Final = (_PARAMS, "authorizer", "namespaceObject", "request.userInfo")
+_SERVER_WORDS: Final = frozenset({_PARAMS, "authorizer", "namespaceObject", "request.userInfo"})
 _MESSAGE_LIMIT: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
-class Subject:
-    """What a policy is asked about.
-
-    Attributes:
-        tree: the object as it will be.
-        before: the accepted version, None for a new object.
-        resource: plural name of its kind.
-    """
-
-    tree: JsonObject
-    before: JsonObject | None
-    group: str
-    version: str
-    resource: str
-
-    @property
-    def operation(self) -> str:
-        return "CREATE" if self.before is None else "UPDATE"
-
-    def request(self) -> JsonObject:
-        """The part of the admission request that is known without a server."""
-        kind = text_at(self.tree, "kind")
-        return {
-            "operation": self.operation,
-            "name": text_at(self.tree, "metadata", "name"),
-            "namespace": text_at(self.tree, "metadata", "namespace"),
-            "subResource": "",
-            "dryRun": False,
-            "kind": {"group": self.group, "version": self.version, "kind": kind},
-            "resource": {"group": self.group, "version": self.version, "resource": self.resource},
-        }
+class _Binding:
+    match: JsonObject
+    denies: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,21 +51,26 @@ class _Validation:
 
 @dataclass(frozen=True, slots=True)
 class Policy:
-    """One compiled policy.  `severity` is a warning when its binding only warns or audits; `params` stand for its parameter object."""
+    """One compiled policy.  `params` stand for its parameter object."""
 
     name: str
-    rules: tuple[JsonObject, ...]
+    match: JsonObject
+    bindings: tuple[_Binding, ...]
     conditions: tuple[Expression, ...]
     variables: tuple[tuple[str, Expression], ...]
     validations: tuple[_Validation, ...]
     ignores_failures: bool
-    severity: Severity
     params: JsonObject | None = None
 
     def flaws(self, subject: Subject) -> Iterator[Flaw]:
-        """What the policy says against the object."""
-        if not any(_rule_matches(rule, subject) for rule in self.rules):
+        """What the policy says against the object: warnings when no binding that is about it denies."""
+        if not list_at(self.match, "resourceRules") or not matches(self.match, subject=subject):
             return
+        denies = [one.denies for one in self.bindings if matches(one.match, subject=subject)]
+        if denies:
+            yield from self._flaws(subject, "error" if any(denies) else "warning")
+
+    def _flaws(self, subject: Subject, severity: Severity) -> Iterator[Flaw]:
         binding: dict[str, JsonValue] = {
             "object": subject.tree,
             "oldObject": subject.before,
@@ -94,15 +81,15 @@ class Policy:
             if not all(condition.is_true(binding) for condition in self.conditions):
                 return
         except EvaluationError as error:
-            yield from self._failed("a match condition", error)
+            yield from self._failed("a match condition", error, severity)
             return
         binding["variables"] = self._variables(binding)
         for number, validation in enumerate(self.validations, start=1):
             try:
                 if not validation.expression.is_true(binding):
-                    yield Flaw(ErrorCode.RULE, self._message(validation, binding), severity=self.severity)
+                    yield Flaw(ErrorCode.RULE, self._message(validation, binding), severity=severity)
             except EvaluationError as error:
-                yield from self._failed(f"validation {number}", error)
+                yield from self._failed(f"validation {number}", error, severity)
 
     def _variables(self, binding: Mapping[str, JsonValue]) -> JsonObject:
         """In order; one that fails is left out, so that only what uses it fails."""
@@ -122,14 +109,13 @@ class Policy:
                 text = value if isinstance(value, str) and value.strip() else text
             except EvaluationError:
                 pass
-        cause = text or f"failed expression: {validation.expression.text.strip()}"
-        return redact_text(f"policy {self.name}: {' '.join(cause.split())}")[:_MESSAGE_LIMIT]
+        return redact_text(f"policy {self.name}: {' '.join(text.split())}")[:_MESSAGE_LIMIT]
 
-    def _failed(self, what: str, error: EvaluationError) -> Iterator[Flaw]:
+    def _failed(self, what: str, error: EvaluationError, severity: Severity) -> Iterator[Flaw]:
         if not self.ignores_failures:
             message = f"policy {self.name}: {what} cannot be evaluated: {error}"
             hint = "guard the member with has() in the policy, or correct the document"
-            yield Flaw(ErrorCode.RULE, message, hint=hint, severity=self.severity)
+            yield Flaw(ErrorCode.RULE, message, hint=hint, severity=severity)
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,7 +135,7 @@ class PolicyEngine:
 
 
 def compile_policies(trees: Iterable[JsonObject], *, params: Mapping[str, JsonObject] | None = None) -> PolicyEngine:
-    """Compile the admission policies among the objects; bindings among them decide between error and warning.
+    """Compile the admission policies among the objects; one without a binding among them denies.
 
     Args:
         params: parameter objects that are known without a server, by the name of their policy.
@@ -158,11 +144,6 @@ def compile_policies(trees: Iterable[JsonObject], *, params: Mapping[str, JsonOb
         Refused: RULE; an expression is no CEL, or uses what is not known here.
     """
     listed = list(trees)
-    actions = {
-        text_at(tree, "spec", "policyName"): frozenset(list_at(tree, "spec", "validationActions"))
-        for tree in listed
-        if text_at(tree, "kind") == _BINDING
-    }
     policies: list[Policy] = []
     server_only: list[str] = []
     for tree in listed:
@@ -170,25 +151,30 @@ def compile_policies(trees: Iterable[JsonObject], *, params: Mapping[str, JsonOb
             continue
         name = text_at(tree, "metadata", "name")
         known = (params or {}).get(name)
-        if is_server_only(tree, has_params=known is not None):
+        bindings = _bindings(listed, name)
+        usable = () if _is_server_only(tree, known) else tuple(one for one in bindings if not needs_server(one.match))
+        if len(usable) < len(bindings):
             server_only.append(name)
-        else:
-            denies = "Deny" in actions.get(name, {"Deny"})
-            policies.append(_compile(tree, severity="error" if denies else "warning", params=known))
+        if usable:
+            policies.append(_compile(tree, bindings=usable, params=known))
     return PolicyEngine(tuple(policies), tuple(server_only))
 
 
-def is_server_only(tree: JsonObject, *, has_params: bool = False) -> bool:
-    """True for a policy that asks for rights, for who sends the request, or for parameters that are not known here."""
-    if object_at(tree, "spec", "paramKind") and not has_params:
+def _bindings(trees: Iterable[JsonObject], name: str) -> list[_Binding]:
+    found = [
+        _Binding(object_at(tree, "spec", "matchResources"), "Deny" in list_at(tree, "spec", "validationActions"))
+        for tree in trees
+        if text_at(tree, "kind") == _BINDING and text_at(tree, "spec", "policyName") == name
+    ]
+    return found or [_Binding(EMPTY, denies=True)]
+
+
+def _is_server_only(tree: JsonObject, params: JsonObject | None) -> bool:
+    if object_at(tree, "spec", "paramKind") and params is None:
         return True
-    words = [word for word in _SERVER_WORDS if word != _PARAMS or not has_params]
-    return any(word in text for text in _expressions(tree) for word in words)
-
-
-def subject_of(document: Document, *, resource: str, before: JsonObject | None) -> Subject:
-    """The question that a document puts to the policies."""
-    return Subject(document.tree, before, document.gvk.group, document.gvk.version, resource)
+    words = _SERVER_WORDS if params is None else _SERVER_WORDS - {_PARAMS}
+    asks = any(words & names_in(text) for text in _expressions(tree))
+    return asks or needs_server(object_at(tree, "spec", "matchConstraints"))
 
 
 def _expressions(tree: JsonObject) -> Iterator[str]:
@@ -198,49 +184,45 @@ def _expressions(tree: JsonObject) -> Iterator[str]:
             yield text_at(entry, "messageExpression")
 
 
-def _compile(tree: JsonObject, *, severity: Severity, params: JsonObject | None) -> Policy:
+def _compile(tree: JsonObject, *, bindings: tuple[_Binding, ...], params: JsonObject | None) -> Policy:
     name = text_at(tree, "metadata", "name")
-
-    def condition(entry: JsonObject) -> Expression:
-        return compile_condition(text_at(entry, "expression"), variables=_VARIABLES)
-
     try:
+        variables, meanings = _variables(tree)
         return Policy(
             name=name,
-            rules=tuple(objects_at(tree, "spec", "matchConstraints", "resourceRules")),
-            conditions=tuple(condition(entry) for entry in objects_at(tree, "spec", "matchConditions")),
-            variables=tuple(
-                (text_at(entry, "name"), compile_expression(text_at(entry, "expression"), variables=_VARIABLES))
-                for entry in objects_at(tree, "spec", "variables")
+            match=object_at(tree, "spec", "matchConstraints"),
+            bindings=bindings,
+            conditions=tuple(
+                compile_condition(text_at(entry, "expression"), variables=_VARIABLES)
+                for entry in objects_at(tree, "spec", "matchConditions")
             ),
-            validations=tuple(
-                _Validation(condition(entry), text_at(entry, "message"), _optional(text_at(entry, "messageExpression")))
-                for entry in objects_at(tree, "spec", "validations")
-            ),
+            variables=variables,
+            validations=tuple(_validation(entry, meanings) for entry in objects_at(tree, "spec", "validations")),
             ignores_failures=text_at(tree, "spec", "failurePolicy") == "Ignore",
-            severity=severity,
             params=params,
         )
     except Refused as error:
         raise Refused(f"policy {name}: {error.message}", code=error.code, subject=name, hint=error.hint) from error
 
 
-def _optional(text: str) -> Expression | None:
-    return compile_expression(text, variables=_VARIABLES) if text.strip() else None
+def _variables(tree: JsonObject) -> tuple[tuple[tuple[str, Expression], ...], dict[str, str]]:
+    """Those that are bound, and the texts of those that are written out where they are used: only JSON can be bound."""
+    bound: list[tuple[str, Expression]] = []
+    meanings: dict[str, str] = {}
+    for entry in objects_at(tree, "spec", "variables"):
+        name, text = text_at(entry, "name"), written_out(text_at(entry, "expression"), meanings=meanings)
+        expression = compile_expression(text, variables=_VARIABLES)
+        if expression.gives_json:
+            bound.append((name, expression))
+        else:
+            meanings[f"variables.{name}"] = text
+    return tuple(bound), meanings
 
 
-def _rule_matches(rule: JsonObject, subject: Subject) -> bool:
-    """As the API server matches resource rules; sub-resources are never written from Git."""
-    names = list_at(rule, "resourceNames")
-    return (
-        _holds(rule, "apiGroups", subject.group)
-        and _holds(rule, "apiVersions", subject.version)
-        and _holds(rule, "operations", subject.operation)
-        and (_holds(rule, "resources", subject.resource) or "*/*" in list_at(rule, "resources"))
-        and (not names or text_at(subject.tree, "metadata", "name") in names)
+def _validation(entry: JsonObject, meanings: Mapping[str, str]) -> _Validation:
+    text, computed = text_at(entry, "expression"), written_out(text_at(entry, "messageExpression"), meanings=meanings)
+    return _Validation(
+        compile_condition(written_out(text, meanings=meanings), variables=_VARIABLES),
+        text_at(entry, "message") or f"failed expression: {text}",
+        compile_expression(computed, variables=_VARIABLES) if computed.strip() else None,
     )
-
-
-def _holds(rule: JsonObject, member: str, value: str) -> bool:
-    allowed = list_at(rule, member)
-    return value in allowed or "*" in allowed

@@ -6,8 +6,10 @@ first file that has to be read.
 
 import hashlib
 import json
+import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -18,15 +20,17 @@ from gitops_ctl.documents.checkcache import CheckCache, StoredRun, digest_of, pr
 from gitops_ctl.documents.filereport import FileReport
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import Node, check_references
-from gitops_ctl.documents.shape import Flaw
-from gitops_ctl.documents.tree import select
-from gitops_ctl.documents.units import SYNC, declared_twice, unit_folders, unit_of
-from gitops_ctl.documents.worktree import WorkFile, bytes_of, control_files, scan
+from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
+from gitops_ctl.documents.tree import path_problem
+from gitops_ctl.documents.units import OldVersions, SyncPath, Units, declared_twice, select_as_syncs, sync_paths
+from gitops_ctl.documents.worktree import WorkFile, bytes_of, control_files, control_links, scan
 
 if TYPE_CHECKING:
+    from gitops_ctl.documents.collection import DocumentSet
     from gitops_ctl.documents.loader import Document
 
 _CRD_MARK: Final = b"CustomResourceDefinition"
+_SYNC_MARKS: Final = (b"Sync", b"sourceRef")
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +38,7 @@ class Accepted:
     """The version that policies see as `oldObject`: its id, and its objects when they are asked for."""
 
     tree: str
-    load: Callable[[], Mapping[ObjectId, JsonObject]]
+    load: Callable[[], "DocumentSet"]
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +48,7 @@ class CheckRequest:
     Attributes:
         root: of the repository; paths in findings are relative to it.
         folders: below the root, `/`-separated; the empty string is the root itself.
+        without: paths of files and folders that are not looked at.
         policies: files with admission policies.
         params: parameter objects that are known without a server, by the name of their policy.
         processes: how many at most; None for one per core.
@@ -53,6 +58,7 @@ class CheckRequest:
 
     root: Path
     folders: tuple[str, ...] = ("",)
+    without: frozenset[str] = frozenset()
     policies: tuple[Path, ...] = ()
     params: Mapping[str, JsonObject] = field(default_factory=dict)
     accepted: Accepted | None = None
@@ -75,14 +81,21 @@ class CheckReport:
 
 @dataclass(slots=True)
 class _Files:
-    """The files of a run.  `hidden` ones are read for the objects they declare, their findings do not count."""
+    """The files of a run.
+
+    Attributes:
+        hidden: read for the objects they declare; their findings do not count.
+        digests: of all files, by path.
+        crds, syncs: the files that hold CustomResourceDefinitions, and Syncs.
+    """
 
     shown: list[WorkFile] = field(default_factory=list)
     hidden: list[WorkFile] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)
-
-    def all(self) -> list[WorkFile]:
-        return [*self.shown, *self.hidden]
+    units: Units = field(default_factory=Units)
+    digests: dict[str, str] = field(default_factory=dict)
+    crds: set[str] = field(default_factory=set)
+    syncs: dict[str, tuple[SyncPath, ...]] = field(default_factory=dict)
 
 
 def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) -> CheckReport:
@@ -92,27 +105,28 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
         OSError: a file or folder cannot be read.
         Refused: a policy cannot be read or compiled.
     """
-    scanned_ns = cache.now_ns() if cache is not None else 0
-    stored = cache.load() if cache is not None else StoredRun()
-    files = _find(request)
-    digests, crds = _digests(request.root, files.all(), stored)
-    stamps = {file.path: file.stamp for file in files.all()}
-    key = _key(request, [f"{path} {digests[path]}" for path in sorted(crds)])
-    known = {path: stored.report_of(path, digest, key=key) for path, digest in digests.items()}
+    now_ns = cache.now_ns() if cache is not None else 0
+    program, stored = program_key(), cache.load() if cache is not None else StoredRun()
+    if stored.program != program:
+        stored = StoredRun()
+    files = _find(request, stored)
+    stamps = {file.path: file.stamp for file in (*files.shown, *files.hidden)}
+    key = _key(request, files)
+    known = {path: stored.report_of(path, digest, key=key, now_ns=now_ns) for path, digest in files.digests.items()}
     missing = [path for path, report in known.items() if report is None]
     reports = {path: report for path, report in known.items() if report is not None}
-    fresh: list[FileReport] = []
-    if missing:
-        fresh = _check(request, missing, crds=sorted(crds))
-        reports |= {report.path: report for report in fresh}
+    fresh = _check(request, missing, files) if missing else []
     if cache is not None and (missing or {path: row[0] for path, row in stored.rows.items()} != stamps):
         made = {report.path: report.to_row() for report in fresh}
         rows = {path: (stamp, made.get(path) or stored.rows[path][1]) for path, stamp in stamps.items()}
-        cache.save(StoredRun(key, rows, frozenset(crds), scanned_ns))
+        ends = {path: end for path, end in stored.ends_ns.items() if path in reports}
+        ends |= {one.path: now_ns + one.lasts_s * 10**9 for one in fresh if one.lasts_s is not None}
+        cache.save(StoredRun(program, key, rows, frozenset(files.crds), now_ns, files.syncs, ends))
+    reports |= {report.path: report for report in fresh}
     shown = [reports[file.path] for file in files.shown]
     hidden = [reports[file.path] for file in files.hidden]
     problems = [*files.problems, *(problem for report in shown for problem in report.problems)]
-    problems = _with_between(request, shown, hidden, problems)
+    problems = _with_between(request, shown, hidden, problems, files.units)
     return CheckReport(
         problems=in_reading_order(in_charts(problems)),
         files=len(shown),
@@ -123,60 +137,76 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
     )
 
 
-def _find(request: CheckRequest) -> _Files:
-    found = _Files()
-    seen: set[str] = set()
-    for folder in request.folders:
-        entries = {entry.path: entry for entry in scan(request.root, path=folder)}
-        chosen = select(entries.values(), path=folder, read=lambda entry: bytes_of(entry, root=request.root))
-        found.shown.extend(one for one in chosen.files if one.path not in seen)
-        found.hidden.extend(one for one in chosen.hidden if one.path not in seen)
-        found.problems.extend(chosen.problems)
-        seen.update(entries)
+def _find(request: CheckRequest, stored: StoredRun) -> _Files:
+    found, root = _Files(), request.root
+    read, note = partial(bytes_of, root=root), partial(_note, found, root, stored)
+    entries = {one.path: one for folder in request.folders for one in scan(root, path=folder, without=request.without)}
+    chosen, found.units = select_as_syncs(entries.values(), paths=request.folders, read=read, syncs_in=note)
+    found.shown, found.hidden, found.problems = list(chosen.files), list(chosen.hidden), list(chosen.problems)
     if "" in request.folders:
-        found.shown.extend(control_files(request.root))
+        found.shown.extend(one for one in control_files(root) if one.path not in found.digests)
+        found.problems.extend(filter(None, (path_problem(link, read=read) for link in control_links(root))))
+    for file in (*found.shown[len(chosen.files) :], *found.hidden):
+        note(file)
     return found
 
 
-def _digests(root: Path, files: Iterable[WorkFile], stored: StoredRun) -> tuple[dict[str, str], set[str]]:
-    """Digest of every file, and which of them hold CustomResourceDefinitions."""
-    digests: dict[str, str] = {}
-    crds: set[str] = set()
-    for file in files:
-        digest = stored.digest_of(file.path, file.stamp)
-        if digest:
-            holds_crds = file.path in stored.crds
-        else:
-            data = bytes_of(file, root=root)
-            digest, holds_crds = digest_of(data), _CRD_MARK in data
-        digests[file.path] = digest
-        if holds_crds:
-            crds.add(file.path)
-    return digests, crds
+def _note(found: _Files, root: Path, stored: StoredRun, file: WorkFile) -> tuple[SyncPath, ...]:
+    """Take down the digest of a file, and what it holds that others are checked with; gives its Syncs."""
+    path, digest = file.path, stored.digest_of(file.path, file.stamp)
+    holds_crds, syncs = path in stored.crds, stored.syncs.get(path)
+    if not digest:
+        data = bytes_of(file, root=root)
+        digest, holds_crds = digest_of(data), _CRD_MARK in data
+        if path not in stored.rows or stored.rows[path][1].digest != digest:
+            syncs = sync_paths(_documents(root, [path])) if all(mark in data for mark in _SYNC_MARKS) else None
+    found.digests[path] = digest
+    if holds_crds:
+        found.crds.add(path)
+    if syncs:
+        found.syncs[path] = syncs
+    return syncs or ()
 
 
-def _key(request: CheckRequest, crds: Sequence[str]) -> str:
-    policies = [digest_of(path.read_bytes()) for path in request.policies]
-    accepted = request.accepted.tree if request.accepted is not None else ""
-    params = [json.dumps(request.params, sort_keys=True)] if policies else []
-    parts = [program_key(), *crds, "policies", *policies, *params, "accepted", accepted]
-    return hashlib.sha256("\n".join(parts).encode()).hexdigest()
+def _key(request: CheckRequest, files: _Files) -> str:
+    """Of everything besides its own bytes that the report of a file depends on."""
+    hidden = {file.path for file in files.hidden}
+    parts = {
+        "crds": {path: [files.digests[path], path in hidden] for path in files.crds},
+        "units": [files.units.syncs, files.units.apart],
+        "policies": [digest_of(path.read_bytes()) for path in request.policies],
+        "params": request.params if request.policies else None,
+        # The old version of a document may be that of a file which is gone.
+        "accepted": [request.accepted.tree, sorted(files.digests)] if request.accepted is not None else None,
+    }
+    return hashlib.sha256(json.dumps(parts, sort_keys=True).encode()).hexdigest()
 
 
-def _check(request: CheckRequest, paths: Sequence[str], *, crds: Sequence[str]) -> list[FileReport]:
+def _check(request: CheckRequest, paths: Sequence[str], files: _Files) -> list[FileReport]:
     # Parser, schemas and CEL take longer to import than a run takes that finds everything known.
     from gitops_ctl.documents.filecheck import CheckInputs, check_files, crds_in, policies_in  # noqa: PLC0415
 
     if request.prepare is not None:
         request.prepare()
+    ignored = files.crds.intersection(file.path for file in files.hidden)
     inputs = CheckInputs(
         root=request.root,
-        crds=crds_in(request.root, crds),
+        units=files.units,
+        crds=crds_in(request.root, sorted(files.crds - ignored)),
+        ignored_crds=crds_in(request.root, sorted(ignored)),
         policies=policies_in(request.policies),
         params=request.params,
-        accepted=dict(request.accepted.load()) if request.accepted is not None else None,
+        accepted=_old_versions(request.root, request.accepted.load(), files.units) if request.accepted else None,
     )
     return check_files(paths, inputs, processes=request.processes)
+
+
+def _old_versions(root: Path, old: "DocumentSet", units: Units) -> OldVersions:
+    return OldVersions(
+        (*old.documents, *old.twins),
+        units=units.joined(old.units),
+        exists=lambda file: os.path.lexists(f"{root}/{file}"),
+    )
 
 
 def _server_only(request: CheckRequest) -> tuple[str, ...]:
@@ -189,16 +219,15 @@ def _server_only(request: CheckRequest) -> tuple[str, ...]:
 
 
 def _with_between(
-    request: CheckRequest, shown: Sequence[FileReport], hidden: Sequence[FileReport], found: list[Problem]
+    request: CheckRequest, shown: Sequence[FileReport], hidden: Sequence[FileReport], found: list[Problem], units: Units
 ) -> list[Problem]:
     """With what is wrong between documents; unit by unit where an identity is declared more than once."""
     names = [node.id for report in shown for node in report.nodes]
     broken = {problem.object for report in shown for problem in report.problems if problem.object is not None}
     declared = frozenset(names)
     is_unique = len(declared) == len(names)
-    units = [shown] if is_unique else _by_unit(request.root, shown)
     declared |= broken | {node.id for report in hidden for node in report.nodes}
-    for unit in units:
+    for unit in [shown] if is_unique else _by_unit(shown, units):
         # Most files refer to nothing, and then only an identity that is there twice could be wrong with them.
         suspects = _having(unit, lambda node: bool(node.references)) if is_unique else unit
         found = _with_set(request, unit, [*found, *_between(request.root, suspects, declared=declared)])
@@ -210,36 +239,32 @@ def _having(reports: Iterable[FileReport], fits: Callable[[Node], bool]) -> list
     return list({report.path: report for report in reports for node in report.nodes if fits(node)}.values())
 
 
-def _by_unit(root: Path, shown: Sequence[FileReport]) -> list[Sequence[FileReport]]:
-    syncs = _having(shown, lambda node: node.id.group_kind == SYNC)
-    folders = unit_folders(_documents(root, syncs))
-    units: dict[str, list[FileReport]] = {}
+def _by_unit(shown: Sequence[FileReport], units: Units) -> list[Sequence[FileReport]]:
+    found: dict[str, list[FileReport]] = {}
     for report in shown:
-        units.setdefault(unit_of(report.path, folders=folders), []).append(report)
-    return list(units.values())
+        found.setdefault(units.of(report.path), []).append(report)
+    return list(found.values())
 
 
 def _between(root: Path, shown: Sequence[FileReport], *, declared: frozenset[ObjectId]) -> list[Problem]:
     """Objects that are declared twice, references and circles."""
+    # By their place among the nodes of a file: the entries of a List share their line.
     first: dict[ObjectId, tuple[FileReport, int]] = {}
-    flaws: list[tuple[FileReport, ObjectId, int, Flaw]] = []
+    flaws: list[tuple[FileReport, int, Flaw]] = []
     for report in shown:
-        for node, line in zip(report.nodes, report.lines, strict=True):
-            known = first.setdefault(node.id, (report, line))
-            if known != (report, line):
-                flaw = declared_twice(node.id, file=report.path, first=(known[0].path, known[1]))
-                flaws.append((report, node.id, line, flaw))
-    nodes = [node for report in shown for node in report.nodes if first[node.id][0] is report]
-    for name, flaw in check_references(nodes, declared=declared):
-        flaws.append((*_with_line(first[name], name), flaw))
-    loaded: dict[str, dict[tuple[ObjectId, int], Document]] = {}
-    for report, _, _, _ in flaws:
-        if report.path not in loaded:
-            loaded[report.path] = _documents_by_place(root, report)
-    return [
-        _placed(report, name, line=line, flaw=flaw, document=loaded[report.path].get((name, line)))
-        for report, name, line, flaw in flaws
-    ]
+        for place, node in enumerate(report.nodes):
+            known, at = first.setdefault(node.id, (report, place))
+            if known is not report or at != place:
+                flaw = declared_twice(node.id, file=report.path, first=(known.path, known.lines[at]))
+                flaws.append((report, place, flaw))
+    nodes = [report.nodes[place] for report, place in first.values()]
+    flaws.extend((*first[name], flaw) for name, flaw in check_references(nodes, declared=declared))
+    # The files are read once more: places are only needed for what is wrong.
+    loaded = {
+        path: [one for one in _documents(root, [path]) if one.id.group_kind not in GIT_ONLY_KINDS]
+        for path in {report.path for report, _, _ in flaws}
+    }
+    return [_placed(report, place, flaw, loaded[report.path]) for report, place, flaw in flaws]
 
 
 def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Problem]) -> list[Problem]:
@@ -251,36 +276,21 @@ def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Pr
         request.prepare()
     from gitops_ctl.documents.setrules import judge_set, set_rules, without_echoes  # noqa: PLC0415
 
-    documents = _documents(request.root, first)
+    documents = _documents(request.root, [report.path for report in first])
     wanted = frozenset(name for rule in set_rules() for name in rule.others(documents))
-    others = [report for report in _having(shown, lambda node: node.id in wanted) if report not in first]
+    others = [report.path for report in _having(shown, lambda node: node.id in wanted) if report not in first]
     said = judge_set([*documents, *_documents(request.root, others)])
     return [*without_echoes(found, said), *said]
 
 
-def _documents(root: Path, reports: Iterable[FileReport]) -> list["Document"]:
+def _documents(root: Path, paths: Iterable[str]) -> list["Document"]:
     from gitops_ctl.documents.loader import load  # noqa: PLC0415
 
-    return [
-        document
-        for report in reports
-        for document in load((root / report.path).read_bytes(), file=report.path).documents
-    ]
+    return [document for path in paths for document in load((root / path).read_bytes(), file=path).documents]
 
 
-def _with_line(place: tuple[FileReport, int], name: ObjectId) -> tuple[FileReport, ObjectId, int]:
-    return place[0], name, place[1]
-
-
-def _documents_by_place(root: Path, report: FileReport) -> dict[tuple[ObjectId, int], "Document"]:
-    """Read the file once more: places are only needed for what is wrong."""
-    from gitops_ctl.documents.loader import load  # noqa: PLC0415
-
-    loaded = load((root / report.path).read_bytes(), file=report.path)
-    return {(document.id, document.line): document for document in loaded.documents}
-
-
-def _placed(report: FileReport, name: ObjectId, *, line: int, flaw: Flaw, document: "Document | None") -> Problem:
-    if document is not None:
-        return document.problem(flaw)
+def _placed(report: FileReport, place: int, flaw: Flaw, documents: Sequence["Document"]) -> Problem:
+    name, line = report.nodes[place].id, report.lines[place]
+    if place < len(documents) and documents[place].id == name:
+        return documents[place].problem(flaw)
     return Problem(flaw.code, flaw.message, report.path, line, 1, pointer=flaw.pointer, hint=flaw.hint, object=name)

@@ -2,7 +2,7 @@
 
 import os
 import stat
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Final, NamedTuple, TypeAlias
 
@@ -22,8 +22,10 @@ class WorkFile(NamedTuple):
     stamp: Stamp
 
 
-def scan(root: Path, *, path: str = "") -> Iterator[WorkFile]:
+def scan(root: Path, *, path: str = "", without: Collection[str] = ()) -> Iterator[WorkFile]:
     """Documents, ignore files, links and submodules below `root/path`, in no order; other names that begin with a dot are left out.
+
+    `without` are paths of files and folders that are not looked at.
 
     Raises:
         OSError: a folder cannot be read.
@@ -34,6 +36,8 @@ def scan(root: Path, *, path: str = "") -> Iterator[WorkFile]:
         with os.scandir(root / folder) as entries:
             for entry in entries:
                 name = f"{folder}/{entry.name}" if folder else entry.name
+                if name in without:
+                    continue
                 if entry.is_dir(follow_symlinks=False):
                     if os.path.lexists(f"{entry.path}/.git"):
                         yield WorkFile(name, SUBMODULE, (0, 0, 0, 0))
@@ -55,12 +59,23 @@ def bytes_of(entry: Entry, *, root: Path) -> bytes:
 
 def control_files(root: Path) -> tuple[WorkFile, ...]:
     """The documents in `.gitops-ctl`, the trust policy and the consents, by path."""
-    found = []
-    for path in (root / CONTROL_FOLDER).rglob("*"):
-        name = path.relative_to(root).as_posix()
-        if is_document_name(name) and path.is_file() and not path.is_symlink():
-            found.append(_work_file(name, path.lstat()))
-    return tuple(sorted(found, key=lambda one: one.path))
+    return tuple(one for one in _control_entries(root) if is_document_name(one.path) and stat.S_ISREG(one.mode))
+
+
+def control_links(root: Path) -> tuple[WorkFile, ...]:
+    """The symlinks in `.gitops-ctl`, or the folder itself when it is one."""
+    return tuple(one for one in _control_entries(root) if is_symlink(one))
+
+
+def _control_entries(root: Path) -> list[WorkFile]:
+    folder = root / CONTROL_FOLDER
+    paths = [folder] if folder.is_symlink() else folder.rglob("*")
+    return sorted(_work_file(path.relative_to(root).as_posix(), path.lstat()) for path in paths)
+
+
+def is_root(folder: Path) -> bool:
+    """True for a folder with a `.gitops-ctl` or a `.git`."""
+    return any((folder / mark).exists() for mark in _MARKS)
 
 
 def repository_root(path: Path) -> Path:
@@ -69,7 +84,7 @@ def repository_root(path: Path) -> Path:
     if not start.is_dir():
         start = start.parent
     for folder in (start, *start.parents):
-        if any((folder / mark).exists() for mark in _MARKS):
+        if is_root(folder):
             return folder
     return start
 

@@ -31,6 +31,8 @@ from gitops_ctl.documents.references import Node, references_of
 from gitops_ctl.documents.schema import SchemaCatalog, is_crd
 from gitops_ctl.documents.setrules import judge_set
 from gitops_ctl.documents.tree import CONTROL_FOLDER, TreeFile, has_ignore_name, is_document_name
+from gitops_ctl.documents.unitcheck import UnitChecker
+from gitops_ctl.documents.units import OldVersions
 from gitops_ctl.git.history import merge_bases
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import FileEntry, PathChange, TreeLimits, tree_changes, walk_tree
@@ -110,7 +112,7 @@ class _Check:
         base = self._set(base_files, ignores)
         head = self._set(head_files, ignores)
         changed = tree_changes(store, merged.before, merged.tree)
-        problems = [*self._problems(base, head, base_files), *self._control(changed, policy)]
+        problems = [*self._problems(base, head, head_files), *self._control(changed, policy)]
         findings, errors, warnings = findings_of(in_reading_order(problems))
         brought = brought_in(store, request=self._request(merged), policy=policy)
         documents = BlobDocuments(store, cache=self._cache, policy_path=order.policy_path)
@@ -165,20 +167,21 @@ class _Check:
             file=entry.path, blob=entry.id, read=lambda: self._store.blob(entry.id), limits=self._load_limits
         )
 
-    def _problems(self, base: DocumentSet, head: DocumentSet, base_files: Sequence[FileEntry]) -> Iterator[Problem]:
+    def _problems(self, base: DocumentSet, head: DocumentSet, head_files: Sequence[FileEntry]) -> Iterator[Problem]:
         """What is wrong in the head's documents and not in the base's."""
         known = {_key(problem) for problem in (*base.problems, *base.warnings, *_between(base))}
         own = NamespacedName(*self._order.source)
         found = [*head.problems, *head.warnings, *_between(head), *check_own_source(head, own=own)]
         yield from (problem for problem in found if _key(problem) not in known)
-        crds = [document for document in base.documents if is_crd(document)]
-        checker = Checker(SchemaCatalog(crds=crds))
-        same = {(file.path, file.id) for file in base_files}
-        twins = {document.place: document for document in base.twins}
+        accepted = (*base.documents, *base.twins)
+        checker = UnitChecker(head.units, crds=[document for document in accepted if is_crd(document)])
+        old = OldVersions(
+            accepted, units=head.units.joined(base.units), exists={file.path for file in head_files}.__contains__
+        )
+        same = {(document.file, document.blob) for document in accepted}
         for document in (*head.documents, *head.twins):
             if (document.file, document.blob) not in same:
-                before = twins.get(document.place) or base.by_id.get(document.id)
-                yield from checker.check(document, before=None if before is None else before.tree)
+                yield from checker.check(document, before=old.of(document))
 
     def _control(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Problem]:
         """Trust policies and consents that the change brings: looked at as documents, never used."""

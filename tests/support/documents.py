@@ -40,3 +40,12 @@ def syncs(*paths: str) -> str:
     spec = "{sourceRef: {name: network}, serviceAccountName: applier, path: %s}"
     head = "---\napiVersion: gitops-ctl.dev/v1alpha1\nkind: Sync\nmetadata: {name: s%d, namespace: team}\nspec: "
     return "".join(f"{head % number}{spec % path}\n" for number, path in enumerate(paths))
+
+
+def denial(expression: str = "false") -> str:
+    """YAML of an admission policy about ConfigMaps."""
+    return (
+        "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: p}\nspec:\n"
+        "  matchConstraints: {resourceRules: [{apiGroups: [''], apiVersions: [v1], operations: ['*'], resources: [configmaps]}]}\n"
+        f'  validations: [{{expression: "{expression}"}}]\n'
+    )

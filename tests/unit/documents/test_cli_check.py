@@ -1,5 +1,6 @@
 """`gitops-ctl check` as a person, a hook and a pipeline call it."""
 
+import io
 import json
 import os
 import subprocess
@@ -9,7 +10,7 @@ import time
 import pytest
 
 from gitops_ctl.cli.main import run
-from tests.support.documents import config_map
+from tests.support.documents import config_map, denial
 
 
 @pytest.fixture
@@ -47,7 +48,7 @@ def test_an_error_exits_1_and_says_code_cause_place_and_hint(broken, capsys):
 
 
 def test_another_folder_is_checked_as_git_does_it(broken, capsys, monkeypatch, tmp_path):
-    (broken / "site/rules.yaml").write_text(config_map("rules"))
+    (broken / "site/rules.yaml").write_text(denial("authorizer != null"))
     monkeypatch.chdir(tmp_path)
     assert run(["check", "bad.yaml", "--policies", "rules.yaml", "-C", "repo/site"]) == 1
     assert "place: site/bad.yaml:4:8" in capsys.readouterr().out
@@ -110,12 +111,59 @@ def test_a_hook_gives_files_and_gets_what_concerns_them(broken, capsys):
 
 
 def test_names_come_from_stdin_too(broken, capsys, monkeypatch):
-    import io
-
     monkeypatch.setattr(sys, "stdin", io.StringIO("site/bad.yaml\nREADME.md\n"))
     assert run(["check", "-"]) == 1
     monkeypatch.setattr(sys, "stdin", io.StringIO(""))
     assert run(["check", "-"]) == 0
+
+
+def test_a_folder_beside_a_file_keeps_its_findings(broken):
+    (broken / "other.yaml").write_text(config_map("other"))
+    assert run(["check", "site", "other.yaml"]) == 1
+
+
+@pytest.mark.parametrize(
+    ("name", "line"), [("link", "link"), ("a\\b.yaml", r'"a\\b.yaml"'), (".gitops-ctlignore", ".gitops-ctlignore")]
+)
+def test_a_finding_about_a_path_is_shown_however_it_is_asked_for(checkout, monkeypatch, name, line):
+    if name == "link":
+        (checkout / name).symlink_to("site")
+    else:
+        (checkout / name).write_text("!x\n")
+    monkeypatch.setattr(sys, "stdin", io.StringIO(f"{line}\n"))
+    assert [run(["check", argument]) for argument in (name, "--changed", "-")] == [1, 1, 1]
+
+
+def test_a_file_that_git_knows_as_deleted_may_be_named(broken):
+    git = ["git", "-c", "user.name=a", "-c", "user.email=a@example.net"]
+    for command in (["add", "."], ["commit", "-qm", "x"], ["rm", "-q", "site/bad.yaml"], ["commit", "-qm", "y"]):
+        subprocess.run([*git, *command], check=True)
+    assert run(["check", "site/bad.yaml"]) == 0
+
+
+def test_what_git_ignores_is_checked_only_when_it_is_tracked_or_named(broken):
+    (broken / ".gitignore").write_text("site/\n")
+    assert [run(["check"]), run(["check", "site"]), run(["check", "site/bad.yaml"])] == [0, 1, 1]
+    subprocess.run(["git", "add", "--force", "site/bad.yaml"], check=True)
+    assert run(["check"]) == 1
+
+
+def test_a_document_cannot_forge_a_line_or_a_command_of_the_output(checkout, capsys):
+    (checkout / "a b#c.yaml").write_text(config_map() + '"::error::a\\n::error::b ##[error]c": 1\n')
+    run(["check"])
+    out = capsys.readouterr().out
+    assert len(out.splitlines()) == 6
+    assert "##[" not in out
+    assert not any(line.lstrip().startswith("::") for line in out.splitlines())
+    run(["check", "-o", "sarif"])
+    assert '"a%20b%23c.yaml"' in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("form", ["table", "sarif", "github"])
+def test_every_form_names_the_policies_that_were_not_evaluated(checkout, capsys, form):
+    (checkout / ".policy.yaml").write_text(denial("authorizer != null"))
+    assert run(["check", "--policies", ".policy.yaml", "-o", form]) == 0
+    assert "left to the API server: p" in capsys.readouterr().out
 
 
 def test_changed_shows_what_git_shows_as_changed(broken, capsys):
@@ -157,7 +205,18 @@ def test_the_trust_policy_is_checked_for_what_it_means(checkout, capsys):
     assert ".gitops-ctl/trust.yaml" in out
 
 
-@pytest.mark.parametrize("arguments", [["nowhere"], [".", "/"], ["--against", "no-such-revision"], ["-o", "xml"]])
+@pytest.mark.parametrize(
+    "arguments",
+    [
+        ["nowhere"],
+        ["site/god.yaml"],
+        ["--policies", "site"],
+        ["--policies", ".git/refs"],
+        [".", "/"],
+        ["--against", "no-such-revision"],
+        ["-o", "xml"],
+    ],
+)
 def test_a_mistake_in_the_arguments_is_one_error_on_stderr(checkout, capsys, arguments):
     assert run(["check", *arguments]) == 1
     captured = capsys.readouterr()

@@ -7,9 +7,11 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.documents.expressions import EvaluationError, compile_condition, compile_expression
 from gitops_ctl.documents.guard import PolicyGuard
 from gitops_ctl.documents.policy import Subject, compile_policies
+from gitops_ctl.documents.schema import SchemaCatalog
 
 
 def policy(*validations, name="no-latest", resources=("configmaps",), groups=("",), **spec):
@@ -33,8 +35,8 @@ def policy(*validations, name="no-latest", resources=("configmaps",), groups=(""
     }
 
 
-def binding(*actions, name="no-latest"):
-    spec = {"policyName": name, "validationActions": list(actions)}
+def binding(*actions, name="no-latest", **match):
+    spec = {"policyName": name, "validationActions": list(actions), "matchResources": match}
     return {"kind": "ValidatingAdmissionPolicyBinding", "metadata": {"name": "b"}, "spec": spec}
 
 
@@ -113,6 +115,75 @@ def test_a_binding_that_only_warns_gives_a_warning():
     assert [flaw.severity for flaw in flaws(policy("false"), binding("Deny"))] == ["error"]
 
 
+def test_one_binding_that_denies_is_enough_where_it_is_about_the_object():
+    assert [flaw.severity for flaw in flaws(policy("false"), binding("Deny"), binding("Audit"))] == ["error"]
+    elsewhere = binding("Deny", objectSelector={"matchLabels": {"a": "b"}})
+    assert [flaw.severity for flaw in flaws(policy("false"), elsewhere, binding("Audit"))] == ["warning"]
+
+
+ALL = {"apiGroups": ["*"], "apiVersions": ["*"], "operations": ["*"], "resources": ["*"]}
+
+
+@pytest.mark.parametrize(
+    ("match", "matches"),
+    [
+        ({"objectSelector": {"matchExpressions": [{"key": "a", "operator": "Exists"}]}}, False),
+        ({"objectSelector": {"matchExpressions": [{"key": "a", "operator": "NotIn", "values": ["b"]}]}}, True),
+        ({"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "x"}}}, True),
+        ({"namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": "y"}}}, False),
+        ({"excludeResourceRules": [{**ALL, "resourceNames": ["a"]}]}, False),
+        ({"excludeResourceRules": [{**ALL, "resourceNames": ["b"]}]}, True),
+        ({"resourceRules": [{**ALL, "scope": "Cluster"}]}, False),
+        ({"resourceRules": [{**ALL, "scope": "Namespaced"}]}, True),
+    ],
+)
+def test_policy_and_binding_choose_objects_as_the_server_does(match, matches):
+    assert bool(flaws(policy("false", matchConstraints={"resourceRules": [ALL], **match}))) == matches
+    assert bool(flaws(policy("false"), binding("Deny", **match))) == matches
+
+
+def test_a_label_that_is_taken_away_does_not_escape_the_policy():
+    old = {"metadata": {"labels": {"a": "b"}}}
+    about = Subject({"metadata": {}}, old, "", "v1", "configmaps")
+    assert flaws(policy("false"), binding("Deny", objectSelector={"matchLabels": {"a": "b"}}), about=about)
+
+
+def test_a_binding_by_labels_of_namespaces_is_left_to_the_server():
+    engine = compile_policies([policy("false"), binding("Deny", namespaceSelector={"matchLabels": {"stage": "live"}})])
+    assert (engine.server_only, engine.flaws(subject())) == (("no-latest",), [])
+
+
+@pytest.mark.parametrize("text", ["'params' in object.data", "has(object.data.params)", "false // authorizer"])
+def test_a_word_in_a_text_or_a_member_does_not_make_a_policy_server_only(text):
+    assert len(flaws(policy(text))) == 1
+
+
+@pytest.mark.parametrize(
+    ("value", "test"),
+    [
+        ("duration('5s')", "> duration('1s')"),
+        ("[duration('5s')]", ".size() == 1"),
+        ("object.data.?a", ".orValue(1) == 1"),
+    ],
+)
+def test_a_variable_may_hold_what_json_cannot(value, test):
+    variables = [{"name": "first", "expression": value}, {"name": "second", "expression": "variables.first"}]
+    assert flaws(policy(f"variables.second{test}", variables=variables)) == []
+
+
+@pytest.mark.parametrize("text", ["'a'.matches(object.data.a + '(')", "{'a': true}[object.data.a]"])
+def test_no_error_of_the_engine_shows_a_value(text):
+    (flaw,) = flaws(policy(text), about=subject({"a": "hunter" * 100}))
+    assert "cannot be evaluated" in flaw.message
+    assert "hunter" not in flaw.message
+
+
+@pytest.mark.parametrize("plural", ["NetworkPolicy networkpolicies", "Gateway gateways", "Class classes"])
+def test_an_unknown_kind_has_the_usual_plural(plural):
+    kind, resource = plural.split()
+    assert SchemaCatalog().plural_of(GroupVersionKind("example.net", "v1", kind)) == resource
+
+
 def test_messages_are_computed_and_redacted():
     rule = policy({"expression": "false", "messageExpression": "'password=' + object.data.a", "message": "plain"})
     (flaw,) = flaws(rule, about=subject({"a": "hunter2hunter2"}))
@@ -170,12 +241,12 @@ def test_a_guarded_policy_gives_the_same_answers():
         assert [flaw.code for flaw in guard.flaws(subject())] == [ErrorCode.RULE]
 
 
-# Doubles a text of 100 characters 22 times: hundreds of megabytes, in steps that no budget counts.
-ENDLESS = "object.data.a" + ".replace('x', 'xx')" * 22 + " == ''"
+# Doubles a text of 100 characters 26 times: gigabytes, in steps that no budget counts.
+ENDLESS = "object.data.a" + ".replace('x', 'xx')" * 26 + " == ''"
 
 
 def test_rules_that_come_to_no_end_fail_and_the_next_object_is_judged():
-    with PolicyGuard([policy(ENDLESS, "has(object.data.a)")], deadline_s=0.05) as guard:
+    with PolicyGuard([policy(ENDLESS, "has(object.data.a)")], deadline_s=0.5) as guard:
         assert len(guard.flaws(subject({"a": ""}))) == 0
         (flaw,) = guard.flaws(subject({"a": "x" * 100}))
         assert "came to no end" in flaw.message

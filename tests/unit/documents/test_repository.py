@@ -14,9 +14,11 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.documents.check import check_set
 from gitops_ctl.documents.checkcache import CheckCache
 from gitops_ctl.documents.collection import load_directory
+from gitops_ctl.documents.confined import Confined
 from gitops_ctl.documents.repository import Accepted, CheckRequest, check_repository
 from gitops_ctl.documents.schema import SchemaCatalog
-from tests.support.documents import codes, config_map, syncs
+from gitops_ctl.documents.units import OldVersions, Units
+from tests.support.documents import codes, config_map, denial, document, syncs
 
 
 class Checkout:
@@ -24,6 +26,7 @@ class Checkout:
         self.root = folder / "repo"
         self.root.mkdir()
         self.store = folder / "cache"
+        self.now_ns = 2**62
 
     def write(self, path, text):
         """Write a file below the root."""
@@ -35,7 +38,7 @@ class Checkout:
     def check(self, **options):
         cache = CheckCache(self.root, folder=self.store)
         # The clock of the file system: everything that was written so far is old news.
-        cache.now_ns = lambda: 2**62
+        cache.now_ns = lambda: self.now_ns
         return check_repository(CheckRequest(self.root, **options), cache=cache)
 
     @property
@@ -187,8 +190,8 @@ def test_policies_and_the_accepted_version_are_part_of_what_is_known(checkout):
     policy.write_text(text % "object.data.v == '2'")
     assert checkout.check(policies=(policy,)).problems == ()
     policy.write_text(text % "oldObject == null || object.data.v < oldObject.data.v")
-    accepted = load_directory(checkout.root).by_id
-    before = Accepted("t1", lambda: {name: document.tree for name, document in accepted.items()})
+    accepted = load_directory(checkout.root)
+    before = Accepted("t1", lambda: accepted)
     assert checkout.check(policies=(policy,)).problems == ()
     assert codes(checkout.check(policies=(policy,), accepted=before).problems) == [ErrorCode.RULE]
     policy.write_text(text % "object.")
@@ -239,3 +242,88 @@ def test_a_checkout_in_a_folder_whose_name_is_no_unicode_is_known_like_any_other
     first, second = (check_repository(CheckRequest(root), cache=cache) for _ in range(2))
     assert (first.checked, second.checked, len(first.problems)) == (1, 0, 1)
     assert second.problems == first.problems
+
+
+def places(report):
+    return [(problem.code, problem.file) for problem in report.problems]
+
+
+def test_an_ignore_file_above_the_path_of_a_sync_hides_nothing_from_it(checkout):
+    checkout.write("syncs.yaml", syncs("''", "c/north", "c/south"))
+    checkout.write(".gitops-ctlignore", "c/\n")
+    checkout.write("c/north/.gitops-ctlignore", "values.yaml\n")
+    for path in ("c/values.yaml", "c/north/values.yaml", "c/south/values.yaml"):
+        checkout.write(path, "a: 1\n")
+    for path in ("c/north/a.yaml", "c/south/a.yaml"):
+        checkout.write(path, config_map("a"))
+    for report in (checkout.check(), checkout.check()):
+        assert places(report) == [(ErrorCode.NOT_AN_OBJECT, "c/south/values.yaml")]
+        assert report.hidden == ("c/north/values.yaml", "c/values.yaml")
+
+
+def test_an_object_is_checked_by_the_definition_of_its_own_sync(checkout):
+    crd = (
+        "apiVersion: apiextensions.k8s.io/v1\nkind: CustomResourceDefinition\nmetadata: {name: widgets.example.net}\n"
+        "spec: {group: example.net, scope: Cluster, names: {kind: Widget, plural: widgets}, versions: [{name: v1, served: true,"
+        " storage: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: %s}}}}}]}\n"
+    )
+    checkout.write("syncs.yaml", syncs("north", "south"))
+    checkout.write(".gitops-ctlignore", "a/\nz/\n")
+    for folder, kind in {"a": "string", "north": "boolean", "south": "integer", "z": "string"}.items():
+        checkout.write(f"{folder}/crd.yaml", crd % kind)
+    for folder, spec in {"north": "true", "south": "1", "west": "true"}.items():
+        checkout.write(
+            f"{folder}/w.yaml", f"apiVersion: example.net/v1\nkind: Widget\nmetadata: {{name: w}}\nspec: {spec}\n"
+        )
+    assert places(checkout.check()) == []
+    checkout.write(".gitops-ctlignore", "z/\n")
+    assert places(checkout.check()) == [(ErrorCode.NOT_A_STRING, "west/w.yaml")]
+
+
+@pytest.mark.parametrize(
+    ("file", "gone", "old"),
+    [("s/a.yaml", "", "s"), ("s/b.yaml", "", "s"), ("w/a.yaml", "", None), ("w/a.yaml", "s/a.yaml", "s")],
+    ids=["same file", "same Sync", "new in its cluster", "moved"],
+)
+def test_the_old_version_is_not_that_of_another_cluster(file, gone, old):
+    before = [document(config_map(data=f"{{at: '{name}'}}"), file=f"{name}/a.yaml") for name in "ns"]
+    versions = OldVersions(before, units=Units(dict.fromkeys("nsw", False)), exists=lambda path: path != gone)
+    found = versions.of(document(config_map(), file=file))
+    assert (found and found["data"]["at"]) == old
+
+
+def test_Y10_an_identity_twice_in_one_list_is_told_at_its_second_entry(checkout):
+    item = "- {apiVersion: v1, kind: ConfigMap, metadata: {name: a}}\n"
+    checkout.write("a.yaml", f"apiVersion: v1\nkind: List\nitems:\n{item * 3}")
+    found = [(problem.code, problem.line) for problem in checkout.check().problems]
+    assert found == [(ErrorCode.DUPLICATE_IDENTITY, 5), (ErrorCode.DUPLICATE_IDENTITY, 6)]
+
+
+def test_a_document_needs_a_namespace_when_its_sync_has_none(checkout):
+    checkout.write("syncs.yaml", syncs("a"))
+    checkout.write("a/a.yaml", config_map(namespace="''"))
+    assert places(checkout.check()) == [(ErrorCode.RULE, "a/a.yaml")]
+    checkout.write("syncs.yaml", syncs("a, targetNamespace: team-a"))
+    assert places(checkout.check()) == []
+
+
+def test_a_symlink_among_the_control_files_is_an_error(checkout):
+    (checkout.root / ".gitops-ctl").mkdir()
+    (checkout.root / ".gitops-ctl/trust.yaml").symlink_to("../other")
+    assert places(checkout.check()) == [(ErrorCode.PATH_REFUSED, ".gitops-ctl/trust.yaml")]
+
+
+def test_a_policy_process_without_an_answer_is_asked_again_in_the_next_run(checkout, monkeypatch):
+    policy = checkout.write(".policy.yaml", denial())
+    checkout.write("a.yaml", config_map("a"))
+    monkeypatch.setattr(Confined, "ask", lambda *_: None)
+    assert places(checkout.check(policies=(policy,))) == [(ErrorCode.RULE, "a.yaml")]
+    monkeypatch.setattr(Confined, "ask", lambda *_: ([],))
+    assert places(checkout.check(policies=(policy,))) == []
+
+
+def test_what_is_said_about_a_trust_policy_is_not_kept_for_long(checkout):
+    checkout.write(".gitops-ctl/trust.yaml", "apiVersion: gitops-ctl.dev/v1alpha1\nkind: TrustPolicy\n")
+    assert [checkout.check().checked for _ in range(2)] == [1, 0]
+    checkout.now_ns += 3600 * 10**9
+    assert checkout.check().checked == 1

@@ -118,6 +118,13 @@ def test_an_ignore_file_of_the_head_hides_nothing(bench: Bench) -> None:
     assert report.errors == 1
 
 
+def test_an_ignore_file_above_the_path_of_a_sync_hides_nothing(bench: Bench) -> None:
+    bench.accept({".gitops-ctlignore": "drafts/\n", "clusters/syncs.yaml": syncs("clusters/north")})
+    files = {"clusters/north/drafts/new.yaml": BROKEN, "clusters/drafts/new.yaml": BROKEN}
+    report = check_pull(bench.order(bench.head(files, signer=bench.team["ann"])))
+    assert {finding.place.split(":")[0] for finding in report.findings} == {"clusters/north/drafts/new.yaml"}
+
+
 def test_a_schema_of_the_head_is_not_used(bench: Bench) -> None:
     """A definition that allows anything, and an object of its kind: the kind stays unknown."""
     crd = {

@@ -1,0 +1,57 @@
+"""Checks the documents of a whole repository, each with what the Sync that reads it would know (gitops.md, section 5.1)."""
+
+from collections.abc import Sequence
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.documents.check import Checker, PolicyJudge
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.schema import SchemaCatalog
+from gitops_ctl.documents.shape import Flaw
+from gitops_ctl.documents.units import Units
+
+
+class UnitChecker:
+    """A kind is defined by the CustomResourceDefinition of the document's own unit, else by another one, else by an ignored one."""
+
+    def __init__(
+        self,
+        units: Units,
+        *,
+        crds: Sequence[Document],
+        ignored_crds: Sequence[Document] = (),
+        policies: PolicyJudge | None = None,
+    ) -> None:
+        self._units, self._policies = units, policies
+        self._fallback = {crd.id: crd for crd in reversed([*crds, *ignored_crds])}
+        self._own: dict[str, list[Document]] = {}
+        for crd in crds:
+            self._own.setdefault(units.of(crd.file), []).append(crd)
+        self._by_unit: dict[str, Checker] = {}
+        self._by_digests: dict[tuple[str, ...], Checker] = {}
+
+    def check(self, document: Document, *, before: JsonObject | None) -> list[Problem]:
+        """Everything that is wrong in one document; `before` is its accepted version."""
+        holders = self._units.holders(document.file)
+        checker = self._checker(holders[0] if holders else "")
+        found = checker.check(document, before=before)
+        is_placed = document.id.namespace or not holders or any(self._units.syncs[folder] for folder in holders)
+        if not is_placed and checker.catalog.is_namespaced(document.gvk):
+            message = "the document names no namespace, and spec.targetNamespace of its Sync is not set"
+            # A Sync without a path may just as well read another repository.
+            flaw = Flaw(
+                ErrorCode.RULE, message, "/metadata", "set one of the two", "error" if holders[-1] else "warning"
+            )
+            found.append(document.problem(flaw))
+        return found
+
+    def _checker(self, unit: str) -> Checker:
+        """Units with the same definitions share one, because schemas take time to prepare."""
+        if unit not in self._by_unit:
+            crds = (self._fallback | {crd.id: crd for crd in reversed(self._own.get(unit, []))}).values()
+            digests = tuple(crd.digest for crd in crds)
+            if digests not in self._by_digests:
+                self._by_digests[digests] = Checker(SchemaCatalog(crds=crds), self._policies)
+            self._by_unit[unit] = self._by_digests[digests]
+        return self._by_unit[unit]
