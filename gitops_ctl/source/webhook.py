@@ -24,6 +24,8 @@ MIN_INTERVAL_S: Final = 1.0
 """Least time between two polls that deliveries ask for, per source: a replay storm costs one poll a second."""
 
 MAX_TRACKED_SOURCES: Final = 10_000
+LONGEST_NAMESPACE: Final = 63
+LONGEST_NAME: Final = 253
 
 SECRET_KEPT_S: Final = 5.0
 """For so long a secret is not read again: a flood of unsigned deliveries costs the API server next to nothing."""
@@ -102,6 +104,9 @@ class KeptSecrets:
         self._kept: OrderedDict[NamespacedName, tuple[float, asyncio.Future[bytes | None]]] = OrderedDict()
 
     async def __call__(self, source: NamespacedName) -> bytes | None:
+        # Anybody can send names, and they are kept: only those that an object can have.
+        if len(source.namespace) > LONGEST_NAMESPACE or len(source.name) > LONGEST_NAME:
+            return None
         now_s = self._clock.boot_s()
         kept = self._kept.get(source)
         if kept is None or now_s - kept[0] >= SECRET_KEPT_S:

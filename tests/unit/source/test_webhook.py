@@ -77,6 +77,13 @@ async def endpoint() -> AsyncIterator[Endpoint]:
 
 
 @pytest.mark.parametrize(
+    "path", [f"/hooks/{'a' * 64}/network", f"/hooks/tenant/{'a' * 254}"], ids=["namespace", "name"]
+)
+async def test_a_name_that_no_object_can_have_is_neither_looked_up_nor_kept(endpoint: Endpoint, path: str) -> None:
+    assert (await endpoint.post(path=path), endpoint.reads) == (401, 0)
+
+
+@pytest.mark.parametrize(
     "headers",
     [
         pytest.param({"X_Hub_Signature_256": f"sha256={signed(PUSH)}", "X_GitHub_Event": "push"}, id="github"),
