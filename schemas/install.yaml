@@ -416,6 +416,12 @@ spec:
                     minLength: 40
                     pattern: ^[0-9a-f]{40}$
                     type: string
+                  usedPin:
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                    description: The last pin that had its one chance to move the revision back; left out when that is `root`.
                   verifierVersion:
                     maxLength: 64
                     minLength: 1

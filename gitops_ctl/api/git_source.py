@@ -222,6 +222,8 @@ class Accepted(Model):
     """Digest over fingerprints, roles and revocations in force."""
     root: CommitId
     """The pinned commit under which it was accepted."""
+    used_pin: CommitId | None = None
+    """The last pin that had its one chance to move the revision back; left out when that is `root`."""
     verifier_version: Annotated[str, Field(min_length=1, max_length=64)]
     at: Timestamp
     review_evidence: Annotated[tuple[ReviewEvidence, ...], Field(max_length=100)] = ()

@@ -20,7 +20,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
 from gitops_ctl.documents.splice import SpliceRefused, documents_in, value_in
 from gitops_ctl.forge.wanted import proposal_tree
-from gitops_ctl.git.repository import CloneCache, Snapshot
+from gitops_ctl.git.repository import CloneCache, Snapshot, source_tenant
 from gitops_ctl.git.tree import TreeLimits, walk_tree
 from gitops_ctl.git.url import parse_url
 from gitops_ctl.kube.transport import KubeClient
@@ -152,7 +152,7 @@ class ProposalDesk:
             raise NotFound("its source has no accepted revision", subject=text_at(source, "metadata", "name"))
         url = parse_url(text_at(source, "spec", "url"), allow_file=True)
         secret = text_at(source, "spec", "credentialsSecretRef", "name")
-        tenant = f"{namespace}/{secret}" if secret else ""
+        tenant = source_tenant(namespace, secret=secret)
         return text_at(source, "status", "observed", "revision"), lambda: self._clones.lease(url, tenant=tenant)
 
     @staticmethod

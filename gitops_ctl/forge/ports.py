@@ -13,7 +13,7 @@ from gitops_ctl.forge import access
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.adapters import forge_adapter
 from gitops_ctl.forge.desk import Authorship, Desk, Git
-from gitops_ctl.git.repository import CloneCache
+from gitops_ctl.git.repository import CloneCache, proposals_tenant
 from gitops_ctl.git.transport import FetchLimits, FetchRequest, Ref
 from gitops_ctl.git.url import parse_url
 from gitops_ctl.git.writing import Identity
@@ -80,7 +80,7 @@ async def desk_of(ports: Ports, source: GitSource, *, allow_file: bool) -> Desk:
         ),
     )
     push = await access.read_push_credentials(client, source=source)
-    tenant = f"proposals/{source.metadata.namespace}/{source.metadata.name}"
+    tenant = proposals_tenant(source.metadata.namespace, source=source.metadata.name)
     return Desk(ports.git, ports.clones, request, push_credentials=push, tenant=tenant)
 
 

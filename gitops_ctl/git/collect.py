@@ -4,13 +4,14 @@ Each fetch adds a pack, and what a moved branch left behind is never asked for a
 The old place stays untouched, so readers of it go on (G08, G09).
 """
 
-import shutil
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Final
 
 import pygit2
 
+from gitops_ctl.git.entries import DIRECTORY, GITLINK
 from gitops_ctl.git.history import reachable
 from gitops_ctl.git.layout import KEPT, pack_files, prepare_repository, read_ref
 from gitops_ctl.git.store import EMPTY_TREE, ObjectStore
@@ -20,6 +21,10 @@ MANY_PACKS: Final = 500
 WORTH_IT: Final = 4
 """Between few and many packs, collecting pays when the small ones are a quarter of the largest: its cost is the largest."""
 
+_KIND_BITS: Final = 0o170000
+_ENTRY: Final = re.compile(rb"([0-7]{1,7}) [^\0]*\0(.{20})", re.DOTALL)
+"""Mode and id, whatever the name is: a copy also holds trees that nobody judges, and trees that were refused."""
+
 
 def is_due(path: Path) -> bool:
     """Whether the copy has grown so far that collecting pays."""
@@ -28,11 +33,11 @@ def is_due(path: Path) -> bool:
 
 
 def collect_garbage(path: Path, *, keep: tuple[str, ...], into: Path) -> None:
-    """Build in `into` a repository with one pack of what `keep` and the refs of `path` reach; `path` stays as it is.
+    """Build in `into` a repository with one pack of what `keep` reaches; `path` stays as it is.
 
     Args:
         path: the copy; the caller is its only writer, readers go on.
-        keep: commits and tags that no ref reaches, such as the last accepted one; absent ones are passed over.
+        keep: ids of commits and tags, and names of refs of the copy (`layout.kept_ref`); absent ones are passed over.
         into: a directory that does not exist yet.
 
     Raises:
@@ -40,17 +45,18 @@ def collect_garbage(path: Path, *, keep: tuple[str, ...], into: Path) -> None:
     """
     prepare_repository(into)
     with ObjectStore.open(path) as store:
-        names = [name for name in store.repository.references if name.startswith(KEPT)]
-        refs = {name: target for name in names if (target := read_ref(store, name))}
-        tips = tuple(oid for oid in (*refs.values(), *keep) if store.contains(oid))
+        refs = {name: target for name in keep if name.startswith(KEPT) and (target := read_ref(store, name))}
+        ids = (*refs.values(), *(name for name in keep if not name.startswith(KEPT)))
+        tips = tuple(oid for oid in ids if store.contains(oid))
         builder = pygit2.PackBuilder(store.repository)
         builder.set_threads(1)
         for object_id in _closure(store, tips):
             builder.add(pygit2.Oid(hex=object_id))
         builder.write(into / "objects" / "pack")
-        if (path / "shallow").exists():
-            shutil.copy(path / "shallow", into / "shallow")
     with ObjectStore.open(into) as copy:
+        edges = (path / "shallow").read_text().split() if (path / "shallow").exists() else ()
+        if shallow := "".join(f"{commit}\n" for commit in edges if copy.contains(commit)):
+            (into / "shallow").write_text(shallow)
         for name, target in refs.items():
             copy.repository.references.create(name, target)
 
@@ -75,10 +81,10 @@ def _closure(store: ObjectStore, tips: tuple[str, ...]) -> Iterator[str]:
                 continue
             seen.add(tree)
             yield tree
-            for mode, _, binary_id in store.tree(tree):
-                object_id = binary_id.hex()
-                if mode == b"40000":
+            for digits, binary_id in _ENTRY.findall(store.read(tree).data):
+                object_id, kind = binary_id.hex(), int(digits, 8) & _KIND_BITS
+                if kind == DIRECTORY:
                     waiting.append(object_id)
-                elif mode != b"160000" and object_id not in seen:
+                elif kind != GITLINK and object_id not in seen:
                     seen.add(object_id)
                     yield object_id

@@ -4,31 +4,58 @@ Rules (gitops.md, section 2.1; faults G08, G09, G11, G17 and G20):
   * Two tenants never share a copy, so nobody reads what only the other one's credentials can fetch.
   * A copy lives in numbered generations.  Collecting or discarding makes a new one; a reader keeps the one that it started
     with, and an old generation goes with its last reader.
+  * One collection at a time per copy; one that fails changes nothing and fails nobody.
+  * A copy that no source names goes with its last reader too.
   * After a restart the highest generation counts; everything unfinished is removed.
 """
 
 import hashlib
+import re
 import shutil
 import threading
+from collections.abc import Iterable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
 from typing import Final, Protocol, Self
 
+import structlog
+
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound
-from gitops_ctl.git.collect import collect_garbage, is_due
+from gitops_ctl.core.errors import GitopsError, NotFound
+from gitops_ctl.git.collect import FEW_PACKS, collect_garbage, is_due
 from gitops_ctl.git.failures import own_machine
 from gitops_ctl.git.fetching import FetchRequest
-from gitops_ctl.git.layout import exclusive, is_sound, prepare_repository
+from gitops_ctl.git.layout import exclusive, is_sound, kept_ref, pack_files, prepare_repository
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.url import GitUrl
 
-__all__ = ["CloneCache", "Collector", "Snapshot", "collect_garbage", "prepare_repository"]
+__all__ = [
+    "CloneCache",
+    "Collector",
+    "Snapshot",
+    "collect_garbage",
+    "prepare_repository",
+    "proposals_tenant",
+    "source_tenant",
+]
 
 GENERATION: Final = "generation-"
 BUILDING: Final = "building"
+_CLONE: Final = re.compile("[0-9a-f]{40}")
+
+log = structlog.get_logger(__name__)
+
+
+def source_tenant(namespace: str, *, secret: str) -> str:
+    """Whose copy the sources of a namespace with these credentials share; `secret` is a name, empty for none."""
+    return f"{namespace}/{secret}"
+
+
+def proposals_tenant(namespace: str, *, source: str) -> str:
+    """Whose copy the proposals of one source work on."""
+    return f"proposals/{namespace}/{source}"
 
 
 class Collector(Protocol):
@@ -45,7 +72,10 @@ class CloneCache:
         self.root = root
         self._lock = threading.Lock()
         self._readers: dict[Path, int] = {}
-        self._retired: set[Path] = set()
+        self._unnamed: set[Path] = set()
+        self._collecting: set[Path] = set()
+        self._failed_at: dict[Path, int] = {}
+        """Generations that could not be collected, to the number of their packs then."""
         root.mkdir(parents=True, exist_ok=True)
         for clone in root.iterdir():
             _recover(clone)
@@ -87,8 +117,8 @@ class CloneCache:
                 self._readers[path] = left
                 return
             self._readers.pop(path, None)
-            if path in self._retired:
-                self._remove(path)
+            if path.parent.parent == self.root:
+                self._tidy(path.parent)
 
     def discard(self, path: Path) -> None:
         """Start anew: the next `path_for` gives an empty generation; for a copy that turned out to be damaged.
@@ -96,38 +126,55 @@ class CloneCache:
         While the disk does not let us nothing happens, and the copy is found to be damaged once more.
         """
         with self._lock, suppress(OSError):
-            _next_generation(path).mkdir(exist_ok=True)
-            self._retire(path)
+            if _is_newest(path):
+                _next_generation(path).mkdir(exist_ok=True)
+                self._tidy(path.parent)
 
-    def forget(self, url: GitUrl, *, tenant: str) -> None:
-        """No source names the address any more: the copy goes, with its last reader."""
-        with self._lock:
-            clone = self._clone(url, tenant)
-            for path in list(_generations(clone)):
-                self._retire(path)
+    def keep_only(self, named: Iterable[tuple[GitUrl, str]]) -> None:
+        """Every copy but those of these addresses and tenants goes, with its last reader."""
+        kept = {self._clone(url, tenant) for url, tenant in named}
+        with self._lock, suppress(OSError):
+            self._unnamed = {clone for clone in self.root.iterdir() if _CLONE.fullmatch(clone.name)} - kept
+            for clone in tuple(self._unnamed):
+                self._tidy(clone)
 
     async def collect(self, request: FetchRequest, *, keep: tuple[str, ...], collector: Collector) -> Path:
         """Make a new, smaller generation when the present one has grown; the path to use from now on.
 
-        Args:
-            request: the last fetch; its `repository` is the present generation.
-            keep: commits and tags that stay although no ref of the server names them (root, last accepted commit).
-            collector: builds the generation.
+        When that fails it is logged, the generation stays in use, and it is tried again after `FEW_PACKS` more fetches.
 
-        Raises:
-            TransientError, Refused: the copy could not be packed; it stays in use.
+        Args:
+            request: the last fetch; what its ref names stays.
+            keep: what else anybody needs of this copy, as for `collect_garbage`.
+            collector: builds the generation.
         """
-        path = request.repository
-        with own_machine():
-            if not is_due(path):
+        path, clone = request.repository, request.repository.parent
+        with self._lock:
+            try:
+                packs = len(pack_files(path))
+                if not self._is_to_collect(path, packs=packs):
+                    return path
+            except OSError:
                 return path
-        building = path.parent / BUILDING
-        shutil.rmtree(building, ignore_errors=True)
-        await collector.collect(replace(request, repository=path), keep=keep, into=building)
-        with self._lock, own_machine():
-            fresh = building.rename(_next_generation(path))
-            self._retire(path)
-        return fresh
+            self._collecting.add(clone)
+        try:
+            await collector.collect(request, keep=(kept_ref(request.ref), *keep), into=clone / BUILDING)
+            with self._lock, own_machine():
+                if _is_newest(path):
+                    path = (clone / BUILDING).rename(_next_generation(path))
+                    self._tidy(clone)
+        except GitopsError as error:
+            self._failed_at[path] = packs
+            log.warning("copy not collected", url=request.url.display, code=error.code.label, error=error.message)
+        finally:
+            shutil.rmtree(clone / BUILDING, ignore_errors=True)
+            self._collecting.discard(clone)
+        return path
+
+    def _is_to_collect(self, path: Path, *, packs: int) -> bool:
+        if path.parent in self._collecting or not _is_newest(path) or not is_due(path):
+            return False
+        return path not in self._failed_at or packs >= self._failed_at[path] + FEW_PACKS
 
     def _take(self, path: Path) -> "Snapshot":
         self._readers[path] = self._readers.get(path, 0) + 1
@@ -137,20 +184,24 @@ class CloneCache:
         return self.root / hashlib.sha256(f"{tenant}\0{url.normalised}".encode()).hexdigest()[:40]
 
     def _newest(self, clone: Path) -> Path:
+        self._unnamed.discard(clone)
         newest = max(_generations(clone), key=_number, default=clone / f"{GENERATION}1")
         if not (newest / "HEAD").exists():
             with own_machine(), exclusive(newest):
                 prepare_repository(newest)
         return newest
 
-    def _retire(self, path: Path) -> None:
-        self._retired.add(path)
-        if not self._readers.get(path):
-            self._remove(path)
-
-    def _remove(self, path: Path) -> None:
-        self._retired.discard(path)
-        shutil.rmtree(path, ignore_errors=True)
+    def _tidy(self, clone: Path) -> None:
+        """Remove what nobody reads and nobody will ask for."""
+        generations = sorted(_generations(clone), key=_number)
+        is_over = clone in self._unnamed and not any(path.parent == clone for path in self._readers)
+        for path in generations if is_over else generations[:-1]:
+            if path not in self._readers:
+                self._failed_at.pop(path, None)
+                shutil.rmtree(path, ignore_errors=True)
+        if is_over:
+            self._unnamed.discard(clone)
+            shutil.rmtree(clone, ignore_errors=True)
 
 
 @dataclass(frozen=True, slots=True)
@@ -190,6 +241,10 @@ def _generations(clone: Path) -> list[Path]:
 
 def _number(path: Path) -> int:
     return int(path.name.removeprefix(GENERATION))
+
+
+def _is_newest(path: Path) -> bool:
+    return path == max(_generations(path.parent), key=_number, default=None)
 
 
 def _next_generation(path: Path) -> Path:

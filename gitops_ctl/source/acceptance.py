@@ -56,6 +56,7 @@ def range_request(source: GitSource, *, facts: Facts, tip: RemoteTip, url: str, 
         accepted_root=accepted.root if accepted else None,
         accepted_key_set_digest=accepted.key_set_digest if accepted else None,
         accepted_verifier_version=accepted.verifier_version if accepted else None,
+        used_pin=accepted.used_pin or None if accepted else None,
         accepted_tag=accepted.tag or None if accepted else None,
         reviews=stored,
         stored_reviews=frozenset(stored),
@@ -79,6 +80,27 @@ def judged_facts(facts: Facts, *, judged: Judged, request: RangeRequest, reading
         refusal=_refusal(verdict),
         signer=verdict.signer or _known_signer(facts, verdict),
     )
+
+
+def copy_facts(before: Facts, *, judged: Facts) -> Facts:
+    """The facts after the accepted revision was judged from the copy alone, which says nothing about another tip.
+
+    Args:
+        before: with what was known about the tip.
+        judged: with the verdict on the accepted revision.
+    """
+    if not judged.effects_allowed:
+        return judged
+    if before.refusal and not before.pending and before.effects_allowed and before.accepted == judged.accepted:
+        return replace(before, signer=judged.signer)
+    tip, accepted = judged.observed, judged.accepted
+    is_about_tip = judged.verdict == ACCEPTED and tip and accepted and tip.revision == accepted.revision
+    return judged if is_about_tip else without_verdict(judged)
+
+
+def without_verdict(facts: Facts) -> Facts:
+    """The same facts, of which none is about the tip's verdict."""
+    return replace(facts, verdict="", message="", pending=False, refusal=None)
 
 
 def _known_signer(facts: Facts, verdict: RangeVerdict) -> str:
@@ -120,11 +142,13 @@ def _acceptance(
     A verdict without digests came before anything was read at the accepted revision (a rewritten ref): it establishes
     nothing, neither a root nor a version of the rules.  While effects are not allowed the revision moves all the same, so
     that a revocation which was seen once cannot be taken back by a force push; what it was accepted under lags behind, and
-    that is how the next process knows that the range has to be judged again (fault X01).
+    that is how the next process knows that the range has to be judged again (fault X01).  A pin is used up apart from
+    that: were it new for as long as the range is refused, it would let such a force push through.
     """
     verdict = judged.verdict
+    pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
     if verdict.accepted is None or not judged.tree or not verdict.key_set_digest or not verdict.policy_digest:
-        return before
+        return _with_pin(before, pin) if before is not None else None
     root, version = request.root.commit, VERIFIER_VERSION
     if before is not None and not verdict.effects_allowed:
         root, version = before.root, before.verifier_version
@@ -138,7 +162,13 @@ def _acceptance(
         at=request.now.replace(microsecond=0),
         reviews=reviews,
     )
+    found = _with_pin(found, pin)
     return before if before is not None and replace(found, at=before.at) == before else found
+
+
+def _with_pin(record: Acceptance, pin: str) -> Acceptance:
+    used = "" if pin == record.root else pin
+    return record if used == record.used_pin else replace(record, used_pin=used)
 
 
 def _tag(before: Acceptance | None, *, judged: Judged, request: RangeRequest) -> str:

@@ -5,8 +5,9 @@ The order that everything rests on: the accepted revision is written to the stat
 """
 
 import asyncio
-from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Final, Protocol
 
@@ -23,34 +24,35 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, text_at
 from gitops_ctl.documents.index import DocumentCache
 from gitops_ctl.forge import access
-from gitops_ctl.git.repository import CloneCache, Collector, Snapshot
-from gitops_ctl.git.transport import FetchLimits, FetchRequest, GitTransport, Ref, RemoteTip
+from gitops_ctl.git.repository import CloneCache, Collector
+from gitops_ctl.git.transport import FetchLimits, FetchRequest, GitTransport, RemoteTip
 from gitops_ctl.git.tree import TreeLimits
-from gitops_ctl.git.url import GitUrl, parse_url
+from gitops_ctl.git.url import parse_url
 from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.expectations import has_reached
 from gitops_ctl.kube.mapper import Resource
 from gitops_ctl.kube.statuswriter import swap_status
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.source.acceptance import judged_facts, observe, range_request
+from gitops_ctl.source.acceptance import copy_facts, judged_facts, observe, range_request, without_verdict
+from gitops_ctl.source.copies import needed_by, ref_of, tenant_of
 from gitops_ctl.source.durable import acceptance_of, facts_of, first_seen_of, observed_of, silent_s_of
-from gitops_ctl.source.forge_reviews import ReaderOf, Reading
+from gitops_ctl.source.events import tell_changes
+from gitops_ctl.source.forge_reviews import ReaderOf
 from gitops_ctl.source.judging import Judged, SourceCaches, holds, judge
+from gitops_ctl.source.memory import SLOW_S, Memory, Outdated, Work, has_slot
 from gitops_ctl.source.model import Facts
 from gitops_ctl.source.plan import PENDING_RETRY_S, next_poll_s, old_tip, retry_s, reviews_retry_s, stale_after_s
 from gitops_ctl.source.reviewing import judge_reviewed
-from gitops_ctl.source.summarise import ACCEPTED, IN_PROGRESS, error_text, status_of
+from gitops_ctl.source.summarise import IN_PROGRESS, error_text, status_of
 from gitops_ctl.trust.chain import VERIFIER_VERSION, RangeRequest, VerdictCache
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 PROGRESS_EVERY_S: Final = 10.0
 """A long range writes its counters at most this often (gitops.md, section 12.2)."""
 
-TROUBLED: Final = 3
-"""Sources whose last pass failed that are tried at one time: servers that hang never hold every worker (promise P10)."""
+SLOT_WAIT_S: Final = 1.0
 
-TROUBLED_S: Final = 1.0
-
+_NOT_ACCEPTED: Final = ErrorCode.SOURCE_NOT_ACCEPTED.reason
 _NOT_TRUSTED: Final = ErrorCode.SOURCE_NOT_TRUSTED.reason
 _NOT_FOUND: Final = ErrorCode.SOURCE_NOT_FOUND.reason
 
@@ -79,64 +81,68 @@ class Ports:
     reviews: ReaderOf
 
 
-@dataclass(slots=True)
-class _Memory:
-    """What is remembered about one source between passes; a restart begins with the status alone.
-
-    Attributes:
-        poked, hinted: somebody asked for a poll; the pass at work answers that.
-        judged: inputs of the last verdict that does not clear by itself; the same inputs are not judged twice.
-        unread: readings of a forge's reviews that failed in a row; `unread_error` is the last one.
-        readings: what the forge said in the last pass, by merge.
-        lease: keeps the generation of the copy that the Syncs read.
-        since_s: boot clock of the last successful poll, or of the first pass.
-        stored: the object as our last write left it; read until the cache shows that write.
-    """
-
-    uid: str
-    caches: SourceCaches
-    facts: Facts
-    generation: int = -1
-    failures: int = 0
-    unread: int = 0
-    unread_error: GitopsError | None = None
-    readings: dict[str, Reading] = field(default_factory=dict)
-    poll_due_s: float = 0.0
-    poked: bool = False
-    hinted: bool = False
-    since_s: float = 0.0
-    judged: tuple[object, ...] = ()
-    progress_s: float = float("-inf")
-    lease: Snapshot | None = None
-    stored: JsonObject = field(default_factory=dict)
-
-
 @dataclass(frozen=True, slots=True)
 class _Pass:
     """What a pass found: facts for the status, and what to hand over when they are stored.
 
-    `is_about_tip` is False when the accepted revision was looked at without asking the server; `may_be_reviewed` when reviews
-    were read and did not suffice: they are read again at each poll, because another one may come.
+    `is_final` when the same inputs would give the same verdict.  Not so when the accepted revision was looked at without asking
+    the server, and when reviews were read and did not suffice: they are read again at each poll, because another one may come.
     """
 
     facts: Facts
     judged: Judged | None = None
     request: FetchRequest | None = None
-    is_about_tip: bool = True
-    may_be_reviewed: bool = False
+    is_final: bool = False
 
 
 class SourceController:
     """Reconciles GitSources.  `poke` asks for a poll now: what webhooks do."""
 
-    def __init__(self, ports: Ports, *, lookup: Lookup, documents: DocumentCache, allow_file: bool = False) -> None:
-        """`lookup` reads the informer's cache; `documents` is shared with the Syncs; `allow_file` is the local flag."""
+    def __init__(
+        self,
+        ports: Ports,
+        *,
+        lookup: Lookup,
+        sources: Callable[[], Iterable[JsonObject]],
+        documents: DocumentCache,
+        allow_file: bool = False,
+    ) -> None:
+        """`lookup` and `sources` read the informer's cache; `documents` is shared with the Syncs; `allow_file` is the local flag."""
         self._ports = ports
         self._lookup = lookup
+        self._sources = sources
         self._documents = documents
         self._allow_file = allow_file
-        self._memories: dict[NamespacedName, _Memory] = {}
-        self._troubled = 0
+        self._memories: dict[NamespacedName, Memory] = {}
+        self._slow: list[str] = []
+        """The namespace of each source at work whose last pass was slow to fail."""
+
+    def notice(self, key: NamespacedName) -> None:
+        """Take a change of the object into account at once, without a worker and without any I/O.
+
+        A pass for an older spec stops waiting.  What was accepted for another object or under another `spec.trust` has no
+        more effects (gitops.md, sections 4.5 and 23.4; fault X01).
+        """
+        tree, memory, revisions = self._live(key), self._memories.get(key), self._ports.revisions
+        if memory is None:
+            return
+        is_same = tree is not None and text_at(tree, "metadata", "uid") == memory.uid
+        if tree is not None and is_same and object_at(tree, "spec", "trust") == memory.trust:
+            if int_at(tree, "metadata", "generation") > memory.generation:
+                memory.outdate()
+            return
+        del self._memories[key]
+        memory.outdate()
+        if tree is None:
+            revisions.withdraw(key, reason=_NOT_FOUND)
+        elif not object_at(tree, "spec", "trust"):
+            revisions.withdraw(key, reason=_NOT_TRUSTED)
+        elif is_same and revisions.get(key) is not None:
+            revisions.halt(key)
+        else:
+            revisions.withdraw(key, reason=_NOT_ACCEPTED)
+        if memory.lease is not None:
+            memory.lease.close()
 
     def poke(self, key: NamespacedName) -> None:
         """The next pass of this source polls, whatever its interval says."""
@@ -161,65 +167,85 @@ class SourceController:
             Refused: the object has wrong fields; nothing can be said in its status.
             TransientError, Conflict: the status could not be written; nothing was handed over, and the next pass polls.
         """
-        tree = self._lookup(key)
-        if tree is None or text_at(tree, "metadata", "deletionTimestamp"):
-            self._forget(key)
+        self.notice(key)
+        tree = self._live(key)
+        if tree is None:
+            self._ports.revisions.withdraw(key, reason=_NOT_FOUND)
             return None
         tree = self._newest(key, tree)
         source = parse_git_source(tree)
         generation = int_at(tree, "metadata", "generation")
-        memory = self._memory_of(key, source, uid=text_at(tree, "metadata", "uid"))
-        requested = request_of(tree)
-        if not self._is_due(memory, generation=generation, requested=requested):
+        memory = self._memory_of(key, tree, source=source)
+        if not self._is_due(memory, generation=generation, requested=request_of(tree)):
             return max(0.0, memory.poll_due_s - self._ports.clock.boot_s())
-        if (memory.failures or memory.unread) and self._troubled >= TROUBLED:
-            return TROUBLED_S
-        memory.hinted, memory.poked, memory.generation = memory.poked, False, generation
-        facts = self._remembered(source, memory=memory, requested=requested)
-        troubled = int(memory.failures > 0 or memory.unread > 0)
-        self._troubled += troubled
-        try:
-            found, delay_s = await self._attempt(key, source=source, memory=memory, facts=facts)
-            await self._record(tree, source=source, facts=found.facts, memory=memory)
-        except GitopsError:
-            memory.poked = True
-            raise
-        finally:
-            self._troubled -= troubled
+        # A change may be the cure, so it never waits for those that hang.
+        is_slow = memory.is_slow and memory.generation == generation
+        if is_slow and not has_slot(key.namespace, taken=self._slow):
+            return SLOT_WAIT_S
+        memory.hinted, memory.poked, memory.generation, memory.is_outdated = memory.poked, False, generation, False
+        work = Work(key, tree, source, memory)
+        with work.leases:
+            if is_slow:
+                self._slow.append(key.namespace)
+                work.leases.callback(self._slow.remove, key.namespace)
+            try:
+                return await self._work(work)
+            except Outdated:
+                return 0.0
+            except GitopsError:
+                memory.poked = True
+                raise
+
+    async def _work(self, work: Work) -> float:
+        memory = work.memory
+        facts = self._remembered(work.source, memory=memory, requested=request_of(work.tree))
+        found, delay_s = await self._attempt(work, facts)
+        await self._record(work.tree, source=work.source, facts=found.facts, memory=memory)
+        # A status that did not change was not written, so no conflict has told of a newer object.
+        self.notice(work.key)
+        if self._memories.get(work.key) is not memory:
+            raise Outdated
         memory.facts = found.facts
-        self._deliver(key, tree, found, memory=memory)
+        self._deliver(work, found)
         memory.poll_due_s = self._ports.clock.boot_s() + delay_s
         return delay_s
 
-    def _deliver(self, key: NamespacedName, tree: JsonObject, found: _Pass, *, memory: _Memory) -> None:
+    def _deliver(self, work: Work, found: _Pass) -> None:
         """Tell the Syncs what the pass means to them; only after the status holds it."""
-        revisions = self._ports.revisions
-        if not found.facts.trusted and revisions.state(key) != _NOT_TRUSTED:
-            revisions.withdraw(key, reason=_NOT_TRUSTED)
-        if found.judged is not None and found.request is not None:
-            self._hand_over(tree, found, memory=memory)
-            inputs = self._inputs(memory.generation, found.facts, found.judged)
-            final = found.is_about_tip and not found.facts.pending and not found.may_be_reviewed
-            memory.judged = inputs if final else ()
-        elif revisions.get(key) is None and revisions.state(key) in ("", _NOT_FOUND):
-            revisions.withdraw(key, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
+        key, memory, facts, revisions = work.key, work.memory, found.facts, self._ports.revisions
+        held = revisions.get(key)
+        if not facts.trusted:
+            if revisions.state(key) != _NOT_TRUSTED:
+                revisions.withdraw(key, reason=_NOT_TRUSTED)
+        elif found.judged is not None and found.request is not None:
+            memory.judged = ()
+            self._hand_over(work.tree, found, memory=memory)
+            if found.is_final and facts.observed is not None:
+                tip = RemoteTip(facts.observed.revision, found.judged.tag)
+                memory.judged = _inputs(memory, tip, copy=found.request.repository)
+                accepted = (facts.accepted.revision,) if facts.accepted and found.judged.tree else ()
+                memory.rests_on = (facts.observed.revision, *accepted)
+        elif held is None:
+            if revisions.state(key) != _NOT_ACCEPTED:
+                revisions.withdraw(key, reason=_NOT_ACCEPTED)
+        elif held.effects_allowed and not facts.effects_allowed:
+            revisions.withdraw(key, reason=_NOT_ACCEPTED)
 
-    def _forget(self, key: NamespacedName) -> None:
-        memory = self._memories.pop(key, None)
-        self._ports.revisions.withdraw(key, reason=_NOT_FOUND)
-        if memory is not None and memory.lease is not None:
-            memory.lease.close()
+    def _live(self, key: NamespacedName) -> JsonObject | None:
+        tree = self._lookup(key)
+        return None if tree is None or text_at(tree, "metadata", "deletionTimestamp") else tree
 
-    def _memory_of(self, key: NamespacedName, source: GitSource, *, uid: str) -> _Memory:
-        memory = self._memories.get(key)
-        if memory is None or memory.uid != uid:
-            caches = SourceCaches(VerdictCache(), self._documents)
+    def _memory_of(self, key: NamespacedName, tree: JsonObject, *, source: GitSource) -> Memory:
+        if key not in self._memories:
             interval_s, now = to_seconds(source.spec.interval), self._ports.clock.wall()
-            silent_s = silent_s_of(source.status, interval_s=interval_s, now=now)
-            facts = facts_of(source.status, trusted=source.spec.trust is not None)
-            memory = _Memory(uid, caches, facts, since_s=self._ports.clock.boot_s() - silent_s)
-            self._memories[key] = memory
-        return memory
+            self._memories[key] = Memory(
+                text_at(tree, "metadata", "uid"),
+                object_at(tree, "spec", "trust"),
+                SourceCaches(VerdictCache(), self._documents),
+                facts_of(source.status, trusted=source.spec.trust is not None),
+                since_s=self._ports.clock.boot_s() - silent_s_of(source.status, interval_s=interval_s, now=now),
+            )
+        return self._memories[key]
 
     def _newest(self, key: NamespacedName, tree: JsonObject) -> JsonObject:
         """The object as the cache shows it, or as our own last write left it when the cache is behind that."""
@@ -229,12 +255,11 @@ class SourceController:
         shown, written = (text_at(object, "metadata", "resourceVersion") for object in (tree, memory.stored))
         return tree if has_reached(shown, wanted=written) else memory.stored
 
-    def _remembered(self, source: GitSource, *, memory: _Memory, requested: str) -> Facts:
+    def _remembered(self, source: GitSource, *, memory: Memory, requested: str) -> Facts:
         """What the last pass found, with the durable part as it is stored: another manager may have moved it (H13)."""
         status = source.status
         facts = replace(
             memory.facts,
-            trusted=source.spec.trust is not None,
             suspended=source.spec.suspend,
             first_seen=first_seen_of(status),
             observed=observed_of(status),
@@ -246,7 +271,7 @@ class SourceController:
             memory.judged = ()
         return facts
 
-    def _is_due(self, memory: _Memory, *, generation: int, requested: str) -> bool:
+    def _is_due(self, memory: Memory, *, generation: int, requested: str) -> bool:
         return (
             memory.poked
             or memory.generation != generation
@@ -254,25 +279,25 @@ class SourceController:
             or self._ports.clock.boot_s() >= memory.poll_due_s
         )
 
-    async def _attempt(
-        self, key: NamespacedName, *, source: GitSource, memory: _Memory, facts: Facts
-    ) -> tuple[_Pass, float]:
+    async def _attempt(self, work: Work, facts: Facts) -> tuple[_Pass, float]:
         """What this pass found and the seconds until the next; no error of the world leaves."""
-        interval_s = to_seconds(source.spec.interval)
+        source, memory = work.source, work.memory
+        interval_s, began_s = to_seconds(source.spec.interval), self._ports.clock.boot_s()
         try:
-            found = await self._pass(source, memory=memory, facts=facts)
+            found = await (self._from_copy(work, facts) if source.spec.suspend else self._poll(work, facts))
             memory.failures = 0
             delay_s = self._pace(found.facts, memory=memory, interval_s=interval_s)
         except InternalError:
             raise
         except GitopsError as error:
             memory.failures += 1
-            if error.code is ErrorCode.REPOSITORY_DAMAGED:
-                self._ports.clones.discard(self._repository(source, parse_url(source.spec.url, allow_file=True)))
-            found = await self._from_copy(source, memory=memory, facts=facts)
+            if error.code is ErrorCode.REPOSITORY_DAMAGED and work.copy is not None:
+                self._ports.clones.discard(work.copy)
+            found = await self._without_server(work, facts)
             found = replace(found, facts=replace(found.facts, error=error))
             delay_s = retry_s(error, failures=memory.failures, interval_s=interval_s, draw=self._ports.draw())
-            log.info("source not polled", source=str(key), code=error.code.label, error=error_text(error))
+            log.info("source not polled", source=str(work.key), code=error.code.label, error=error_text(error))
+        memory.is_slow = bool(memory.failures or memory.unread) and self._ports.clock.boot_s() - began_s >= SLOW_S
         silent_s = self._ports.clock.boot_s() - memory.since_s
         stale = not facts.suspended and silent_s > stale_after_s(interval_s)
         seen, now = found.facts.observed, self._ports.clock.wall()
@@ -280,7 +305,7 @@ class SourceController:
         told = replace(found.facts, stale_since_s=silent_s if stale else None, old_tip=old)
         return replace(found, facts=told), delay_s
 
-    def _pace(self, facts: Facts, *, memory: _Memory, interval_s: float) -> float:
+    def _pace(self, facts: Facts, *, memory: Memory, interval_s: float) -> float:
         delay_s = next_poll_s(interval_s, draw=self._ports.draw())
         if facts.verdict == IN_PROGRESS:
             return 0.0
@@ -289,48 +314,42 @@ class SourceController:
             return reviews_retry_s(memory.unread, draw=self._ports.draw(), retry_after_s=asked_s)
         return min(delay_s, PENDING_RETRY_S) if facts.pending else delay_s
 
-    async def _pass(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
-        if source.spec.suspend:
-            return await self._again(source, memory=memory, facts=facts)
-        request = await self._fetch_request(source)
+    async def _poll(self, work: Work, facts: Facts) -> _Pass:
+        memory, git = work.memory, self._ports.git
+        request = await self._fetch_request(work)
+        # The cache folder may be deleted at any time.
+        if memory.judged and not await asyncio.to_thread(holds, request.repository, *memory.rests_on):
+            memory.judged = ()
         # A push was announced: the fetch asks for the ref as well, and a process less is started.
         if not memory.hinted:
-            tip = await self._ports.git.resolve(request)
+            tip = await memory.ask(partial(git.resolve, request))
             if tip.commit is None:
                 ref = request.ref.full
                 raise NotFound(f"the server has no {ref}", code=ErrorCode.REF_NOT_FOUND, subject=request.url.display)
             facts = observe(facts, commit=tip.commit, now=self._ports.clock.wall())
-            if self._is_judged(memory, tip):
+            if memory.judged == _inputs(memory, tip, copy=request.repository):
+                memory.since_s = self._ports.clock.boot_s()
                 return _Pass(facts)
-        fetched = await self._ports.git.fetch(request)
+        fetched = await memory.ask(partial(git.fetch, request))
         memory.since_s = self._ports.clock.boot_s()
-        request = await self._collected(source, request, facts=facts)
+        request = await self._collected(work, request)
         tip = RemoteTip(fetched.tip, fetched.tag)
         facts = observe(facts, commit=fetched.tip, now=self._ports.clock.wall())
-        if self._is_judged(memory, tip):
+        # Without trust the record stays as it is: when the same root comes back, a rewound branch is still one.
+        if not facts.trusted or memory.judged == _inputs(memory, tip, copy=request.repository):
             return _Pass(facts)
-        return await self._judge(source, request, tip=tip, memory=memory, facts=facts)
+        return await self._judge(work, request, tip=tip, facts=facts, is_polled=True)
 
-    def _is_judged(self, memory: _Memory, tip: RemoteTip) -> bool:
-        """Whether the last verdict is about this tip, under the same conditions; the poll was a success then."""
-        known = memory.judged == (memory.generation, tip.commit, tip.tag, VERIFIER_VERSION)
-        if known:
-            memory.since_s = self._ports.clock.boot_s()
-        return known
+    def _copy_request(self, work: Work) -> FetchRequest:
+        """Address, ref and copy of the source; the copy stays until the pass is over, whoever collects meanwhile."""
+        url = parse_url(work.source.spec.url, allow_file=self._allow_file)
+        work.copy = work.leases.enter_context(self._ports.clones.lease(url, tenant=tenant_of(work.tree))).path
+        return FetchRequest(url=url, repository=work.copy, ref=ref_of(work.tree))
 
-    @staticmethod
-    def _inputs(generation: int, facts: Facts, judged: Judged) -> tuple[object, ...]:
-        """Everything that a verdict depends on and that can change without a new process (fault X01)."""
-        assert facts.observed is not None
-        return (generation, facts.observed.revision, judged.tag, VERIFIER_VERSION)
-
-    async def _fetch_request(self, source: GitSource) -> FetchRequest:
-        spec, client = source.spec, self._ports.client
-        url = parse_url(spec.url, allow_file=self._allow_file)
-        return FetchRequest(
-            url=url,
-            repository=self._repository(source, url),
-            ref=_ref_of(source),
+    async def _fetch_request(self, work: Work) -> FetchRequest:
+        source, spec, client = work.source, work.source.spec, self._ports.client
+        return replace(
+            self._copy_request(work),
             known=spec.trust.root.commit if spec.trust else None,
             credentials=await access.read_credentials(client, source=source),
             ca=await access.read_authorities(client, source=source),
@@ -341,77 +360,74 @@ class SourceController:
             shallow_only=spec.trust is None,
         )
 
-    def _repository(self, source: GitSource, url: GitUrl) -> Path:
-        secret = source.spec.credentials_secret_ref.name if source.spec.credentials_secret_ref else ""
-        # Two tenants share a copy only when both read the repository without credentials.
-        tenant = f"{source.metadata.namespace}/{secret}" if secret else ""
-        return self._ports.clones.path_for(url, tenant=tenant)
-
-    async def _collected(self, source: GitSource, request: FetchRequest, *, facts: Facts) -> FetchRequest:
+    async def _collected(self, work: Work, request: FetchRequest) -> FetchRequest:
         """The same request on a smaller copy, when the present one has grown (fault G11)."""
-        root = (source.spec.trust.root.commit,) if source.spec.trust else ()
-        accepted = (facts.accepted.revision,) if facts.accepted else ()
-        git = self._ports.git
-        repository = await self._ports.clones.collect(request, keep=(*root, *accepted), collector=git)
-        return replace(request, repository=repository)
+        clones = self._ports.clones
+        keep = needed_by((work.tree, *self._sources()), tenant=tenant_of(work.tree))
+        path = await work.memory.ask(partial(clones.collect, request, keep=keep, collector=self._ports.git))
+        work.copy = work.leases.enter_context(clones.snapshot(path)).path
+        return replace(request, repository=path)
 
-    async def _from_copy(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
-        """After a restart while the server cannot be polled: what was accepted is handed over from the local copy.
-
-        Drift repair at the accepted revision needs no server, and a new root needs none to stop the effects of what it does
-        not contain.  Whatever is wrong with the copy, the poll's error is told.
-        """
-        if facts.accepted is None or source.spec.trust is None:
-            return _Pass(facts)
-        if memory.lease is not None and not _is_due_again(source, facts):
-            return _Pass(facts)
+    async def _without_server(self, work: Work, facts: Facts) -> _Pass:
+        """After a pass that failed: whatever is wrong with the copy, the first error is the one that is told."""
         try:
-            found = await self._judge_copy(source, memory=memory, facts=facts)
+            return await self._from_copy(work, facts)
         except GitopsError as error:
             log.info("local copy not usable", code=error.code.label)
-            return _Pass(facts)
-        return replace(found, is_about_tip=False)
+            work.memory.judged = ()
+            return _Pass(replace(facts, effects_allowed=False))
 
-    async def _again(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
-        """While suspended nothing is fetched; what was accepted is handed over again after a restart."""
-        if facts.accepted is None or source.spec.trust is None:
-            return _Pass(facts)
-        if memory.judged and not _is_due_again(source, facts):
-            return _Pass(facts)
-        return await self._judge_copy(source, memory=memory, facts=facts)
+    async def _from_copy(self, work: Work, facts: Facts) -> _Pass:
+        """While the server is not or cannot be asked: what was accepted is judged in the local copy, unless the Syncs have it.
 
-    async def _judge_copy(self, source: GitSource, *, memory: _Memory, facts: Facts) -> _Pass:
-        assert facts.accepted is not None
-        url = parse_url(source.spec.url, allow_file=self._allow_file)
-        request = FetchRequest(url=url, repository=self._repository(source, url), ref=_ref_of(source))
-        if not await asyncio.to_thread(holds, request.repository, facts.accepted.revision):
-            text = f"{facts.accepted.revision} is not in the local copy, so its Syncs repair nothing"
+        Drift repair at the accepted revision needs no server, and a new root needs none to stop the effects of what it does
+        not contain.
+
+        Raises:
+            BlockedError: the copy does not have the accepted revision.
+        """
+        accepted, held = facts.accepted, self._ports.revisions.get(work.key)
+        if accepted is None or not facts.trusted:
+            return _Pass(facts)
+        is_handed_over = held is not None and held.effects_allowed and held.commit == accepted.revision
+        if held is not None and is_handed_over and await asyncio.to_thread(holds, held.store_path, held.commit):
+            # What is pending waits for the next poll, and a suspended source has none.
+            return _Pass(without_verdict(facts) if facts.suspended and facts.pending else facts)
+        request = self._copy_request(work)
+        if not await asyncio.to_thread(holds, request.repository, accepted.revision):
+            text = f"{accepted.revision} is not in the local copy, so its Syncs repair nothing"
             raise BlockedError(text, code=ErrorCode.SUSPENDED, hint="resume the source; it can be suspended again")
-        tip = RemoteTip(facts.accepted.revision, facts.accepted.tag or None)
-        return await self._judge(source, request, tip=tip, memory=memory, facts=facts)
+        tip = RemoteTip(accepted.revision, accepted.tag or None)
+        found = await self._judge(work, request, tip=tip, facts=facts, is_polled=False)
+        return replace(found, facts=copy_facts(facts, judged=found.facts))
 
     async def _judge(
-        self, source: GitSource, request: FetchRequest, *, tip: RemoteTip, memory: _Memory, facts: Facts
+        self, work: Work, request: FetchRequest, *, tip: RemoteTip, facts: Facts, is_polled: bool
     ) -> _Pass:
-        if source.spec.trust is None:
-            return _Pass(replace(facts, verdict="", accepted=None, refusal=None, pending=False, message=""))
+        source, memory = work.source, work.memory
         asked = range_request(source, facts=facts, tip=tip, url=request.url.display, now=self._ports.clock.wall())
         limits = TreeLimits(entries=source.spec.limits.entries, depth=source.spec.limits.depth)
+        read = self._ports.reviews(source)
 
         async def judge_once(wanted: RangeRequest) -> Judged:
             return await asyncio.to_thread(
                 judge, request.repository, request=wanted, caches=memory.caches, limits=limits
             )
 
-        found = await judge_reviewed(asked, judge=judge_once, read=self._ports.reviews(source), known=memory.readings)
+        found = await judge_reviewed(
+            replace(asked, is_polled=is_polled),
+            judge=judge_once,
+            read=lambda merge: memory.ask(partial(read, merge)),
+            known=memory.readings,
+        )
         memory.readings = {each.evidence.merge: each for each in found.readings}
         memory.unread = memory.unread + 1 if found.failure is not None else 0
         memory.unread_error = found.failure
         facts = judged_facts(facts, judged=found.judged, request=found.request, readings=found.readings)
-        refused = facts.refusal is not None and bool(found.readings)
-        return _Pass(facts, found.judged, request, may_be_reviewed=refused)
+        may_be_reviewed = facts.refusal is not None and bool(found.readings)
+        return _Pass(facts, found.judged, request, is_final=is_polled and not facts.pending and not may_be_reviewed)
 
-    async def _record(self, tree: JsonObject, *, source: GitSource, facts: Facts, memory: _Memory) -> None:
+    async def _record(self, tree: JsonObject, *, source: GitSource, facts: Facts, memory: Memory) -> None:
         """Write the status, and say in an Event what changed; a long range is not told with every pass."""
         now_s = self._ports.clock.boot_s()
         before = memory.facts
@@ -430,35 +446,16 @@ class SourceController:
         ports = self._ports
         stored = await swap_status(ports.client, ports.resource, tree, status, manager=FIELD_MANAGER_STATUS)
         memory.stored = stored or memory.stored
-        self._tell(tree, facts=facts, before=before)
+        tell_changes(ports.events, tree, facts=facts, before=before)
 
-    def _tell(self, tree: JsonObject, *, facts: Facts, before: Facts) -> None:
-        events = self._ports.events
-        if facts.accepted is not None and (
-            before.accepted is None or facts.accepted.revision != before.accepted.revision
-        ):
-            note = f"accepted {facts.accepted.revision}" + (f", signed by {facts.signer}" if facts.signer else "")
-            events.emit(tree, type="Normal", reason=ACCEPTED, action="Judge", note=note)
-        if facts.refusal is not None and facts.refusal != before.refusal and not facts.pending:
-            events.emit(tree, type="Warning", reason=facts.verdict, action="Judge", note=facts.refusal.message)
-        if facts.error is not None and (before.error is None or before.error.code is not facts.error.code):
-            note = error_text(facts.error)
-            events.emit(tree, type="Warning", reason=facts.error.reason, action="Fetch", note=note)
-        if facts.stale_since_s is not None and before.stale_since_s is None:
-            note = "no fetch has succeeded for long"
-            events.emit(tree, type="Warning", reason="SourceStale", action="Fetch", note=note)
-        if facts.old_tip and not before.old_tip:
-            note = f"no newer tip was seen for more than {facts.old_tip}"
-            events.emit(tree, type="Warning", reason="SourceStale", action="Fetch", note=note)
-
-    def _hand_over(self, tree: JsonObject, found: _Pass, *, memory: _Memory) -> None:
+    def _hand_over(self, tree: JsonObject, found: _Pass, *, memory: Memory) -> None:
         """Give the accepted revision to the Syncs; only after the status holds it."""
         judged, request, accepted = found.judged, found.request, found.facts.accepted
         assert judged is not None
         assert request is not None
         source = NamespacedName.of(tree)
         if accepted is None or not judged.tree:
-            self._ports.revisions.withdraw(source, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
+            self._ports.revisions.withdraw(source, reason=_NOT_ACCEPTED)
             return
         before, memory.lease = memory.lease, self._ports.clones.snapshot(request.repository)
         self._ports.revisions.publish(
@@ -482,14 +479,9 @@ class SourceController:
             before.close()
 
 
-def _is_due_again(source: GitSource, facts: Facts) -> bool:
-    """Whether the accepted range has to be judged again before the next effect (gitops.md, section 4.5)."""
-    trust, accepted = source.spec.trust, facts.accepted
-    if trust is None or accepted is None:
-        return False
-    return not facts.effects_allowed or accepted.root != trust.root.commit
+def _inputs(memory: Memory, tip: RemoteTip, *, copy: Path) -> tuple[object, ...]:
+    """Everything that a verdict depends on and that can change without a new process (fault X01).
 
-
-def _ref_of(source: GitSource) -> Ref:
-    ref = source.spec.ref
-    return Ref("branch", ref.branch) if ref.branch else Ref("tag", ref.tag or "")
+    The generation of the copy is among it, so that the Syncs move on to a new one and the old one can go.
+    """
+    return (memory.generation, tip.commit, tip.tag, VERIFIER_VERSION, copy)

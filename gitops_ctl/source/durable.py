@@ -1,6 +1,7 @@
 """Reads back what a GitSource's status keeps: the only memory that survives a restart (gitops.md, section 4.5)."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
@@ -8,8 +9,9 @@ from gitops_ctl.api.gitops import GitSourceStatus
 from gitops_ctl.core.clock import from_rfc3339, to_rfc3339
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, list_at, text_at
 from gitops_ctl.source.forge_reviews import Reading
-from gitops_ctl.source.model import Acceptance, Facts, Observed
+from gitops_ctl.source.model import Acceptance, Facts, Observed, Refusal
 from gitops_ctl.source.plan import silence_at_start_s
+from gitops_ctl.source.summarise import NOTHING_IN_FORCE, in_force_text
 from gitops_ctl.trust.firstseen import FirstSeen, SeenTip
 from gitops_ctl.trust.reviews import Review, ReviewEvidence
 
@@ -32,18 +34,31 @@ def acceptance_of(status: GitSourceStatus) -> Acceptance | None:
         verifier_version=accepted.verifier_version,
         at=from_rfc3339(accepted.at),
         reviews=tuple(_tree(entry.model_dump(mode="json", by_alias=True)) for entry in accepted.review_evidence),
+        used_pin=accepted.used_pin or "",
     )
 
 
 def facts_of(status: GitSourceStatus, *, trusted: bool) -> Facts:
-    """What a new process knows about a source."""
-    return Facts(
+    """What a new process knows about a source; a refusal stands until the tip is judged again."""
+    facts = Facts(
         trusted=trusted,
         first_seen=first_seen_of(status),
         observed=observed_of(status),
         accepted=acceptance_of(status),
         requested_at=status.last_handled_reconcile_at or "",
     )
+    rejected = status.rejected
+    if not trusted or rejected is None:
+        return facts
+    said = next((each.message for each in status.conditions if each.type == "Verified"), "")
+    message = said.removesuffix(f"; {NOTHING_IN_FORCE}")
+    effects_allowed = message == said
+    if facts.accepted is not None:
+        message = message.removesuffix(f"; {in_force_text(facts.accepted.revision)}")
+    refusal = Refusal(
+        rejected.commit, rejected.reason, message, rejected.path, rejected.verb, rejected.rule, rejected.hint
+    )
+    return replace(facts, verdict=rejected.reason, message=message, refusal=refusal, effects_allowed=effects_allowed)
 
 
 def silent_s_of(status: GitSourceStatus, *, interval_s: float, now: datetime) -> float:

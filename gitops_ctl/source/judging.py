@@ -40,12 +40,12 @@ class SourceCaches:
     """The pinned root and the last accepted commit that answers were worked out for, and the answers."""
 
 
-def holds(path: Path, commit: str) -> bool:
-    """Whether the bare repository is there and has the commit."""
+def holds(path: Path, *commits: str) -> bool:
+    """Whether the bare repository is there and has the commits."""
     if not (path / "HEAD").exists():
         return False
     with ObjectStore.open(path) as store:
-        return store.contains(commit)
+        return all(store.contains(commit) for commit in commits)
 
 
 def judge(path: Path, *, request: RangeRequest, caches: SourceCaches, limits: TreeLimits) -> Judged:

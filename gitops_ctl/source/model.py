@@ -19,6 +19,7 @@ class Acceptance:
         root: the pinned commit under which it was accepted.
         at: our own time of the acceptance.
         reviews: evidence of merges by a forge, as stored.
+        used_pin: the last pin that had its one chance to move the revision back; empty when that is `root`.
     """
 
     revision: str
@@ -29,6 +30,7 @@ class Acceptance:
     verifier_version: str
     at: datetime
     reviews: tuple[JsonObject, ...] = ()
+    used_pin: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,6 +18,7 @@ from gitops_ctl.source.plan import NO_FETCH, stale_after_s
 
 ACCEPTED = "Accepted"
 IN_PROGRESS = "VerificationInProgress"
+NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000
 _PATH_LIMIT = 4096
 _RULE_LIMIT = 256
@@ -62,6 +63,8 @@ def _accepted(accepted: Acceptance) -> dict[str, JsonValue]:
     }
     if accepted.tag:
         entry["tag"] = accepted.tag
+    if accepted.used_pin:
+        entry["usedPin"] = accepted.used_pin
     if accepted.reviews:
         entry["reviewEvidence"] = list(accepted.reviews)
     return entry
@@ -88,7 +91,9 @@ def _main(facts: Facts) -> Iterator[Condition]:
     if facts.suspended and facts.error is not None:
         yield from _failed(facts.error, in_force="")
     elif facts.suspended:
-        yield Condition("Ready", "True" if facts.accepted else "False", "Suspended", _suspended_text(facts))
+        yield Condition(
+            "Ready", "True" if facts.trusted and facts.accepted else "False", "Suspended", _suspended_text(facts)
+        )
     elif facts.error is not None:
         yield from _failed(facts.error, in_force=_in_force(facts))
     elif not facts.trusted:
@@ -147,14 +152,21 @@ def _stale(facts: Facts, *, interval_s: float) -> Iterator[Condition]:
 def _refused_text(facts: Facts) -> str:
     found = redact_text(facts.refusal.message if facts.refusal else facts.message)
     if not facts.effects_allowed:
-        return f"{found}; no accepted revision is in force: nothing is applied, and nothing is rolled back"
+        return f"{found}; {NOTHING_IN_FORCE}"
     in_force = _in_force(facts)
     return f"{found}; {in_force}" if in_force else found
 
 
+def in_force_text(revision: str) -> str:
+    """How a message ends while the Syncs have this revision."""
+    return f"{revision} stays in force"
+
+
 def _in_force(facts: Facts) -> str:
-    return f"{facts.accepted.revision} stays in force" if facts.accepted and facts.effects_allowed else ""
+    has_effects = facts.trusted and facts.effects_allowed
+    return in_force_text(facts.accepted.revision) if facts.accepted and has_effects else ""
 
 
 def _suspended_text(facts: Facts) -> str:
-    return "suspended: nothing is fetched" + (f"; {_in_force(facts)}" if facts.accepted else "")
+    in_force = _in_force(facts)
+    return "suspended: nothing is fetched" + (f"; {in_force}" if in_force else "")

@@ -5,6 +5,7 @@ Rules:
   * Every commit of L..T is judged, merged-in ones too, each after its parents; the oldest refused one stops the source (A3).
   * L moves along the first-parent line, as each commit on it and all that it brings in are accepted (A10).
   * A new `revoked` entry, a new pinned root or a new verifier version judges root..L again, before any effect (A6).
+  * A new pinned root replaces L where it must, once: at the first tip of the server, whatever the verdict is then.
   * A bounded number of commits is judged per call; progress is kept in the `VerdictCache`.
 
 Bytes in, verdicts out: no clock, no network.  An `ObjectStore` belongs to one thread, and so does a call.
@@ -100,6 +101,7 @@ class _Range:
         self._remaining = 0
         self._under: str | None = None
         self._effects = True
+        self._is_pin_used = False
         self._signer = ""
         self._judge_of: Judge | None = None
 
@@ -135,8 +137,9 @@ class _Range:
                 commit=root.commit,
                 hint="pin the digest that you have checked, or another root",
             )
-        if self._accepted is not None and request.accepted_root not in (None, root.commit) and self._is_apart():
+        if self._accepted is not None and self._is_pin_new and self._is_apart():
             self._accepted = None
+        self._is_pin_used = request.is_polled or self._accepted is None
         if self._accepted is None:
             self._accepted, self._effects = root.commit, True
             self._under = policy.key_set_digest
@@ -155,10 +158,15 @@ class _Range:
             raise
 
     @property
+    def _is_pin_new(self) -> bool:
+        request = self._request
+        return (request.used_pin or request.accepted_root) not in (None, request.root.commit)
+
+    @property
     def _is_under_others(self) -> bool:
         """Whether L was accepted under another root or by other rules than the present ones."""
         request = self._request
-        same_root = request.accepted_root in (None, request.root.commit)
+        same_root = request.accepted_root in (None, request.root.commit) and not self._is_pin_new
         return not (same_root and request.accepted_verifier_version in (None, VERIFIER_VERSION))
 
     def _is_apart(self) -> bool:
@@ -168,7 +176,12 @@ class _Range:
         return not inside or not self._reaches(self._accepted, self._request.tip)
 
     def _reaches(self, old: str, new: str) -> bool:
-        return self._store.contains(old) and self._store.contains(new) and is_ancestor(self._store, old, new)
+        if not self._store.contains(old) or not self._store.contains(new):
+            return False
+        try:
+            return is_ancestor(self._store, old, new)
+        except NotFound:  # a copy that ends below the root still shows where the two have parted
+            return old not in commits_between(self._store, new, old)
 
     def _require_descent(self) -> None:
         accepted, tip = self._accepted, self._request.tip
@@ -197,11 +210,16 @@ class _Range:
 
     def _rewind_hint(self) -> str:
         tip = self._request.tip
+        back = f"push a branch that contains {self._accepted} again"
+        if tip == self._request.root.commit:
+            return (
+                f"{back}, or push a commit on top of {tip} and pin that: the root that is pinned already moves nothing"
+            )
         try:
             pin = f"spec.trust.root {{commit: {tip}, policyDigest: {self._policies.at(tip).digest}}}"
         except (NotFound, Refused):
             pin = f"spec.trust.root with the commit {tip} and the digest of its policy, which has to be mended first"
-        return f"push a branch that contains {self._accepted} again, or pin {pin}"
+        return f"{back}, or pin {pin}"
 
     def _judge_again_if_due(self) -> None:
         """Root..L, when the root, the verifier or the revocations are not those under which L was accepted."""
@@ -336,6 +354,7 @@ class _Range:
             effects_allowed=self._effects,
             message=message,
             signer=self._signer,
+            is_pin_used=self._is_pin_used,
         )
 
 

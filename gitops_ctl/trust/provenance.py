@@ -5,7 +5,7 @@ memory, rebuilt from the status of the sources after a restart (gitops.md, secti
 """
 
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
 from pathlib import Path
@@ -129,6 +129,11 @@ class AcceptedRevisions:
         self._revisions.pop(source, None)
         self._reasons[source] = reason
         self._tell(source)
+
+    def halt(self, source: NamespacedName) -> None:
+        """Allow no more effects of the revision of a source, if it has one, until another is published."""
+        if (revision := self._revisions.get(source)) is not None and revision.effects_allowed:
+            self.publish(replace(revision, effects_allowed=False))
 
     def get(self, source: NamespacedName) -> AcceptedRevision | None:
         return self._revisions.get(source)

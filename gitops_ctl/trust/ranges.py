@@ -30,6 +30,8 @@ class RangeRequest:
         limit: commits to judge in this call.
         accepted_root, accepted_key_set_digest, accepted_verifier_version: from the status, under which L was judged; None
             takes the present ones.
+        used_pin: the last root that had its one chance to replace L; None takes `accepted_root`.
+        is_polled: the tip is what the server names; False when L is judged from the copy alone.
         accepted_tag: the tag object that was accepted with L.
         reviews: merge commit to what the forge said.
         stored_reviews: merges whose evidence was stored with an earlier acceptance.
@@ -48,6 +50,8 @@ class RangeRequest:
     accepted_root: str | None = None
     accepted_key_set_digest: str | None = None
     accepted_verifier_version: str | None = None
+    used_pin: str | None = None
+    is_polled: bool = True
     accepted_tag: str | None = None
     reviews: Mapping[str, ReviewEvidence] = field(default_factory=dict)
     stored_reviews: frozenset[str] = frozenset()
@@ -88,6 +92,7 @@ class RangeVerdict:
         effects_allowed: False while root..accepted is judged again, and when that was refused.
         objects_judged: for the status: which objects the verdict is about.
         signer: who stands behind the newest commit that this call accepted; empty when none was.
+        is_pin_used: the root has had its chance to replace L: it did, or L was compared with the server's tip under it.
     """
 
     accepted: str | None
@@ -102,3 +107,4 @@ class RangeVerdict:
     effects_allowed: bool = True
     message: str = ""
     signer: str = ""
+    is_pin_used: bool = False

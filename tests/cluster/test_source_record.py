@@ -43,7 +43,7 @@ class Stale:
             reviews=reader_of(world.admin, http=HttpxClient(clock=SystemClock()), clock=SystemClock()),
         )
         self.controller = SourceController(
-            ports, lookup=lambda _key: self.tree, documents=DocumentCache(), allow_file=True
+            ports, lookup=lambda _key: self.tree, sources=lambda: (), documents=DocumentCache(), allow_file=True
         )
 
     async def look(self) -> None:

@@ -10,7 +10,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.git.history import commits_between
-from gitops_ctl.git.layout import UNFINISHED_FILE, pack_files, size_bytes
+from gitops_ctl.git.layout import UNFINISHED_FILE, kept_ref, pack_files, size_bytes
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import ChildTransport, FetchLimits, FetchRequest, Ref
@@ -157,7 +157,7 @@ async def test_collecting_in_a_child_makes_one_pack_that_later_fetches_build_on(
         repo.line(1, start=1000 + number)
     old = request.repository
     into = tmp_path / "next"
-    await transport.collect(request, keep=(), into=into)
+    await transport.collect(request, keep=(kept_ref(request.ref),), into=into)
     assert (len(pack_files(into)), len(pack_files(old)) > 1) == (1, True)
     fetched = await transport.fetch(replace(request, repository=into))
     assert (fetched.tip, fetched.complete, len(pack_files(into))) == (repo.head(), True, 2)

@@ -141,6 +141,7 @@ def _source_status() -> dict[str, Any]:
             "policyDigest": DIGEST,
             "keySetDigest": DIGEST,
             "root": COMMIT,
+            "usedPin": OTHER_COMMIT,
             "verifierVersion": "1",
             "at": MOMENT,
             "reviewEvidence": [{**evidence, "reviewers": [reviewer]}],

@@ -13,7 +13,7 @@ from gitops_ctl.cni.proposals_reading import ProposalDesk
 from gitops_ctl.cni.reading import cluster_of, operation_of
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.git.repository import CloneCache
+from gitops_ctl.git.repository import CloneCache, source_tenant
 from gitops_ctl.git.url import parse_url
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Provenance
@@ -84,7 +84,9 @@ class Repository:
 
     def copied(self) -> None:
         """The copy that the source room fetches into."""
-        place = self.clones.path_for(parse_url("https://git.example.net/network"), tenant="")
+        place = self.clones.path_for(
+            parse_url("https://git.example.net/network"), tenant=source_tenant(NAMESPACE, secret="")
+        )
         self.repo.git("init", "--quiet", "--bare", str(place))
         self.repo.git("push", "--quiet", str(place), "main")
 

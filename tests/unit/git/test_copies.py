@@ -3,6 +3,7 @@
 Fetches from real servers, and kills in the middle of one: tests/peers/test_git_*.py.
 """
 
+import asyncio
 import threading
 from dataclasses import replace
 
@@ -11,9 +12,9 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.git import fetch_child
-from gitops_ctl.git.collect import collect_garbage
+from gitops_ctl.git.collect import FEW_PACKS, collect_garbage
 from gitops_ctl.git.fetching import FetchRequest, Ref
-from gitops_ctl.git.layout import UNFINISHED_FILE, exclusive, pack_files, prepare_repository, size_bytes
+from gitops_ctl.git.layout import UNFINISHED_FILE, exclusive, kept_ref, pack_files, prepare_repository, size_bytes
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import walk_tree
@@ -137,7 +138,7 @@ async def test_collecting_keeps_what_is_asked_for_and_drops_the_rest(repo, cache
     repo.git("branch", "-M", "fresh", "main")
     fetch(request_for())
     for name, keep in (("kept", (abandoned[-1],)), ("dropped", ())):
-        collect_garbage(request_for().repository, keep=keep, into=tmp_path / name)
+        collect_garbage(request_for().repository, keep=(kept_ref(request_for().ref), *keep), into=tmp_path / name)
         with ObjectStore.open(tmp_path / name) as store:
             assert store.contains(repo.head())
             assert store.contains(abandoned[0]) == bool(keep)
@@ -216,12 +217,70 @@ def test_G17_a_copy_with_a_file_that_a_power_cut_emptied_is_fetched_anew(torn, r
         assert store.read(first).kind == "commit"
 
 
-def test_a_forgotten_address_leaves_nothing(repo, cache, request_for):
+def test_a_copy_that_no_source_names_goes_with_its_last_reader(cache, request_for):
+    url = request_for().url
+    named, unread = (cache.path_for(url, tenant=tenant) for tenant in ("named", "unread"))
+    (foreign := cache.root / "foreign").mkdir()
+    with cache.lease(url, tenant="read") as read, cache.lease(url, tenant="named again") as again:
+        cache.keep_only([(url, "named")])
+        assert (read.path.exists(), unread.parent.exists()) == (True, False)
+        cache.path_for(url, tenant="named again")
+    assert set(cache.root.iterdir()) == {named.parent, again.path.parent, foreign}
+
+
+async def test_G11_collecting_takes_any_file_name_and_drops_refs_that_nobody_follows(
+    repo, cache, request_for, monkeypatch
+):
+    monkeypatch.setattr("gitops_ctl.git.repository.is_due", lambda path: True)
+    repo.commit({"units/by\\x2dlabel.mount": "odd"})
+    repo.branch("left")
+    left = repo.commit({"left": "1"})
+    for branch in ("left", "main"):
+        fetch(request_for(ref=Ref("branch", branch)))
+    old = request_for().repository
+    fresh = await cache.collect(request_for(), keep=(), collector=InProcess())
+    assert fresh != old
+    with ObjectStore.open(fresh) as store:
+        assert store.blob(repo.git("rev-parse", "main:units/by\\x2dlabel.mount")) == b"odd"
+        assert not store.contains(left)
+
+
+async def test_G11_a_collection_that_fails_leaves_the_copy_in_use_and_waits_for_more_fetches(
+    cache, request_for, monkeypatch
+):
+    monkeypatch.setattr("gitops_ctl.git.repository.is_due", lambda path: True)
+    path, tries = request_for().repository, []
+
+    class Failing:
+        async def collect(self, request, *, keep, into):
+            tries.append(into)
+            into.mkdir()
+            raise Refused("planted", code=ErrorCode.MALFORMED_OBJECT)
+
+    for _ in range(2):
+        assert await cache.collect(request_for(), keep=(), collector=Failing()) == path
+    assert (len(tries), list(path.parent.iterdir())) == (1, [path])
+    for number in range(FEW_PACKS):
+        (path / "objects" / "pack" / f"pack-{number}.pack").touch()
+    await cache.collect(request_for(), keep=(), collector=Failing())
+    assert len(tries) == 2
+
+
+async def test_G11_sources_that_share_a_copy_collect_it_once(repo, cache, request_for, monkeypatch):
+    monkeypatch.setattr("gitops_ctl.git.repository.is_due", lambda path: True)
     repo.line(1)
-    fetch(request_for())
-    path = request_for().repository
-    cache.forget(request_for().url, tenant="team-a")
-    assert not path.exists()
+    request = request_for()
+    fetch(request)
+
+    class Yielding(InProcess):
+        async def collect(self, request, *, keep, into):
+            await super().collect(request, keep=keep, into=into)
+            await asyncio.sleep(0)
+
+    with cache.snapshot(request.repository):
+        await asyncio.gather(*(cache.collect(request, keep=(), collector=Yielding()) for _ in range(2)))
+        assert await cache.collect(request, keep=(), collector=Yielding()) == request.repository, "late, on the old one"
+    assert [each.name for each in request.repository.parent.iterdir()] == ["generation-2"]
 
 
 def test_a_damaged_object_is_said_to_be_one(repo, open_store):

@@ -142,6 +142,31 @@ def test_G01_a_rewrite_is_told_as_such_by_a_copy_that_never_had_the_accepted_com
     assert (verdict.verdict, verdict.accepted, verdict.pending) == ("HistoryRewritten", lost, False)
 
 
+@pytest.mark.parametrize("pinned", ["the fork", "the new tip"])
+def test_G01_a_new_root_lets_a_rewritten_branch_go_on_in_a_copy_that_ends_below_the_root(
+    story: Story, team: Team, pinned: str
+) -> None:
+    story.pin(old := story.repo.commit({A: config_map("a")}, signer=team["ann"]))
+    fork = story.repo.commit({A: config_map("a", x="fork")}, signer=team["ann"])
+    story.repo.commit({A: config_map("a", x="b")}, signer=team["ann"])
+    story.judge()
+    story.repo.git("reset", "--quiet", "--hard", fork)
+    tip = story.repo.commit({A: config_map("a", x="other")}, signer=team["ann"])
+    first = story.repo.git("rev-parse", f"{old}~1")
+    story.pin(fork if pinned == "the fork" else tip)
+    (story.repo.git_dir / "objects" / first[:2] / first[2:]).unlink()
+    verdict = story.judge(tip, accepted_root=old)
+    assert (verdict.verdict, verdict.accepted) == ("Accepted", tip)
+
+
+def test_G01_the_hint_does_not_name_the_root_that_is_pinned_already(story: Story, team: Team) -> None:
+    story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    story.judge()
+    refused = story.judge(story.root.commit).refused
+    assert refused is not None
+    assert f"push a commit on top of {story.root.commit} and pin that" in refused.hint
+
+
 def test_X11_an_older_tip_or_the_tip_of_another_branch_moves_nothing(story: Story, team: Team) -> None:
     first = story.repo.commit({A: config_map("a")}, signer=team["ann"])
     second = story.repo.commit({A: config_map("a", x="1")}, signer=team["ann"])

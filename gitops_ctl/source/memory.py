@@ -1,0 +1,120 @@
+"""What is remembered about one source between passes, and during one; a restart begins with the status alone."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterable
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final, TypeVar
+
+from gitops_ctl.api.gitops import GitSource
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.git.repository import Snapshot
+from gitops_ctl.source.forge_reviews import Reading
+from gitops_ctl.source.judging import SourceCaches
+from gitops_ctl.source.model import Facts
+
+SLOW_S: Final = 5.0
+"""A pass that failed after so long has kept a worker waiting, and the next one probably will."""
+
+SLOW_IN_ALL: Final = 6
+SLOW_PER_NAMESPACE: Final = 2
+
+T = TypeVar("T")
+
+
+class Outdated(Exception):
+    """The source was changed or deleted while its pass waited for a server."""
+
+
+@dataclass(slots=True)
+class Memory:
+    """Belongs to one object under one `spec.trust`; with another one, another memory begins.
+
+    Attributes:
+        poked, hinted: somebody asked for a poll; the pass at work answers that.
+        judged: inputs of the last verdict that does not clear by itself; the same inputs are not judged twice.
+        rests_on: commits that the copy held for that verdict.
+        is_slow: the last pass failed, and took long to.
+        unread: readings of a forge's reviews that failed in a row; `unread_error` is the last one.
+        readings: what the forge said in the last pass, by merge.
+        lease: keeps the generation of the copy that the Syncs read.
+        since_s: boot clock of the last successful poll, or of the first pass.
+        stored: the object as our last write left it; read until the cache shows that write.
+    """
+
+    uid: str
+    trust: JsonObject
+    caches: SourceCaches
+    facts: Facts
+    generation: int = -1
+    failures: int = 0
+    is_slow: bool = False
+    unread: int = 0
+    unread_error: GitopsError | None = None
+    readings: dict[str, Reading] = field(default_factory=dict)
+    poll_due_s: float = 0.0
+    poked: bool = False
+    hinted: bool = False
+    since_s: float = 0.0
+    judged: tuple[object, ...] = ()
+    rests_on: tuple[str, ...] = ()
+    progress_s: float = float("-inf")
+    lease: Snapshot | None = None
+    stored: JsonObject = field(default_factory=dict)
+    is_outdated: bool = False
+    _waiting: asyncio.Timeout | None = None
+
+    async def ask(self, call: Callable[[], Awaitable[T]]) -> T:
+        """What a server answers.  Only this is ever cut short: a judging thread cannot be, and a write should not be.
+
+        Raises:
+            Outdated: `outdate` was called since the pass began.
+        """
+        if self.is_outdated:
+            raise Outdated
+        waiting = asyncio.timeout(None)
+        try:
+            async with waiting:
+                self._waiting = waiting
+                return await call()
+        except TimeoutError:
+            if waiting.expired():
+                raise Outdated from None
+            raise
+        finally:
+            self._waiting = None
+
+    def outdate(self) -> None:
+        """The pass at work, if there is one, waits for no server any more."""
+        self.is_outdated = True
+        waiting, self._waiting = self._waiting, None
+        if waiting is not None:
+            waiting.reschedule(0)
+
+
+@dataclass(slots=True)
+class Work:
+    """One pass at work.
+
+    Attributes:
+        leases: on the generations of the copy that it uses, until it is over; `copy` is the last one.
+    """
+
+    key: NamespacedName
+    tree: JsonObject
+    source: GitSource
+    memory: Memory
+    leases: ExitStack = field(default_factory=ExitStack)
+    copy: Path | None = None
+
+
+def has_slot(namespace: str, *, taken: Iterable[str]) -> bool:
+    """Whether a source that was slow to fail may be tried beside those of the namespaces in `taken` (promise P10).
+
+    Servers that hang never hold every worker, and one tenant's never hold every slot.
+    """
+    others = list(taken)
+    return len(others) < SLOW_IN_ALL and others.count(namespace) < SLOW_PER_NAMESPACE
