@@ -1,6 +1,7 @@
 """How a command reaches the cluster: the options, and a client for the time of one command."""
 
 import asyncio
+import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
 from dataclasses import dataclass
@@ -9,15 +10,19 @@ from typing import TYPE_CHECKING, TypeVar
 
 import click
 
+from gitops_ctl.api import patterns
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
 
 if TYPE_CHECKING:
+    from gitops_ctl.kube.config import ClusterConfig
     from gitops_ctl.kube.transport import KubeClient
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
 T = TypeVar("T")
+_NAME_LENGTH = 253
+_LABEL_LENGTH = 63
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,10 +44,37 @@ def require_namespace(namespace: str, *, subject: str = "") -> None:
         raise Refused("no namespace is named", code=ErrorCode.USAGE, subject=subject, hint="add --namespace")
 
 
+def checked_name(name: str) -> str:
+    """The name of an object as a person gave it; it becomes part of an address.
+
+    Raises:
+        Refused: USAGE; no object can have it.
+    """
+    if len(name) > _NAME_LENGTH or not re.fullmatch(patterns.NAME, name):
+        hint = f"a name has up to {_NAME_LENGTH} small letters, digits, '-' and '.', and a letter or digit at each end"
+        raise Refused(f"{name!r} is no name of an object", code=ErrorCode.USAGE, hint=hint)
+    return name
+
+
+def checked_namespace(namespace: str) -> str:
+    """The same for a namespace, which may be empty.
+
+    Raises:
+        Refused: USAGE; no namespace can have that name.
+    """
+    if len(namespace) > _LABEL_LENGTH or not re.fullmatch(patterns.OPTIONAL_LABEL, namespace):
+        hint = f"a namespace has up to {_LABEL_LENGTH} small letters, digits and '-', and a letter or digit at each end"
+        raise Refused(f"{namespace!r} is no name of a namespace", code=ErrorCode.USAGE, hint=hint)
+    return namespace
+
+
 def cluster_options(function: _FunctionT) -> _FunctionT:
     """Add `--kubeconfig`, `--context` and `-n/--namespace`; the command gets them by these names."""
     text = "Only this namespace; all of them when left out."
-    return kubeconfig_options(click.option("-n", "--namespace", default="", help=text)(function))
+    option = click.option(
+        "-n", "--namespace", default="", help=text, callback=lambda _context, _option, value: checked_namespace(value)
+    )
+    return kubeconfig_options(option(function))
 
 
 def kubeconfig_options(function: _FunctionT) -> _FunctionT:
@@ -59,17 +91,23 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
     return function
 
 
+async def cluster_of(target: Target) -> "ClusterConfig":
+    """Address and credentials of the user; the cluster is not asked.  Exec plug-ins of the kubeconfig may run."""
+    from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
+
+    return await load_cluster(target.kubeconfig, context=target.context, allow_exec=True)
+
+
 @asynccontextmanager
-async def connected(target: Target) -> AsyncIterator["KubeClient"]:
-    """A client with the user's own credentials; exec plug-ins of the kubeconfig may run.
+async def connected(target: "Target | ClusterConfig") -> AsyncIterator["KubeClient"]:
+    """A client with the user's own credentials.
 
     Raises:
         BlockedError: the API server does not answer (CLUSTER_UNREACHABLE).
     """
-    from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
     from gitops_ctl.kube.transport import KubeClient  # noqa: PLC0415
 
-    config = await load_cluster(target.kubeconfig, context=target.context, allow_exec=True)
+    config = await cluster_of(target) if isinstance(target, Target) else target
     async with KubeClient(config, component="cli", clock=SystemClock()) as client:
         try:
             yield client

@@ -40,8 +40,13 @@ async def newest_events(client: "KubeClient", *, namespace: str, limit: int) -> 
     scope = f"/namespaces/{namespace}" if namespace else ""
     page = await client.list_all(f"/apis/events.k8s.io/v1{scope}/events")
     ours = [item for item in page.items if _is_ours(item)]
-    newest = sorted(ours, key=lambda item: text_at(item, "eventTime"))
+    newest = sorted(ours, key=_last_time)
     return [_summary(item) for item in newest[max(0, len(newest) - limit) :]]
+
+
+def _last_time(item: JsonObject) -> str:
+    """What happens again is counted in the first Event, whose own time stays."""
+    return text_at(item, "series", "lastObservedTime") or text_at(item, "eventTime")
 
 
 def _is_ours(item: JsonObject) -> bool:
@@ -55,7 +60,7 @@ def _summary(item: JsonObject) -> JsonObject:
     kind = text_at(item, "regarding", "kind")
     namespace, name = (text_at(item, "regarding", member) for member in ("namespace", "name"))
     return {
-        "time": text_at(item, "eventTime"),
+        "time": _last_time(item),
         "type": text_at(item, "type"),
         "reason": text_at(item, "reason"),
         "action": text_at(item, "action"),

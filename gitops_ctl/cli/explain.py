@@ -9,9 +9,16 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
+from gitops_ctl.cli.connection import (
+    Target,
+    checked_namespace,
+    cluster_options,
+    connected,
+    require_namespace,
+    run_async,
+)
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, ready_of
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.switches import OPERATION, operation_facts
@@ -70,7 +77,7 @@ explain.add_command(rollout)
 @click.option(
     "-C", "directory", type=click.Path(file_okay=False, path_type=Path), default=Path(), help="Checkout to look in."
 )
-@click.option("--policy-path", default=POLICY_PATH, show_default=True)
+@click.option("--policy-path", default="", help="Path of the trust policy; that of the source when left out.")
 @cluster_options
 @output_option
 def explain_object(  # noqa: PLR0913  each is an option
@@ -94,7 +101,9 @@ def explain_object(  # noqa: PLR0913  each is an option
         raise Refused(
             str(error), code=ErrorCode.USAGE, hint="write ConfigMap/network/site-a, or a code such as GC1003"
         ) from error
+    checked_namespace(wanted.namespace)
     facts = run_async(_facts(Target(kubeconfig, context, namespace), wanted=wanted))
+    wanted = ObjectId.parse(text_at(facts, "object"))
     if wanted.group_kind != OPERATION:
         facts |= _from_checkout(directory, wanted=wanted, facts=facts, policy_path=policy_path)
     rows = tuple((name, str(value)) for name, value in facts.items() if value not in ("", None) and name != "commit")
@@ -111,7 +120,9 @@ def _code_result(code: ErrorCode) -> Result:
 async def _facts(target: Target, *, wanted: ObjectId) -> dict[str, JsonValue]:
     """What the cluster knows about the object."""
     async with connected(target) as client:
-        live = await _live(client, wanted)
+        resource = await Mapper(client).group_kind(wanted.group_kind)
+        wanted = _placed(wanted, is_namespaced=resource.namespaced, namespace=target.namespace)
+        live = await client.find(resource.path(wanted.namespace, wanted.name)) or EMPTY
         if wanted.group_kind == OPERATION:
             return {"object": str(wanted), "live": "present", **operation_facts(live)} if live else _gone(wanted)
         sync = await _sync_of(client, live, wanted=wanted, namespace=target.namespace)
@@ -120,11 +131,13 @@ async def _facts(target: Target, *, wanted: ObjectId) -> dict[str, JsonValue]:
             return facts | {"owner": "no Sync of gitops-ctl" if live else "unknown: there is no live object"}
         owner, followed = NamespacedName.of(sync), text_at(sync, "spec", "sourceRef", "name")
         source = await client.find(GIT_SOURCE.path(owner.namespace, followed)) or EMPTY
-    ready = condition_of(object_at(sync, "status"), "Ready") or EMPTY
+    ready = ready_of(sync)
     facts |= {
         "owner": f"Sync/{owner}",
         "source": f"GitSource/{owner.namespace}/{followed}",
         "url": text_at(source, "spec", "url"),
+        "policyPath": text_at(source, "spec", "trust", "policyPath"),
+        "root": text_at(source, "spec", "trust", "root", "commit"),
         "path": text_at(sync, "spec", "path") or "(root)",
         "targetNamespace": text_at(sync, "spec", "targetNamespace"),
         "accepted": text_at(source, "status", "accepted", "revision"),
@@ -139,9 +152,15 @@ def _gone(wanted: ObjectId) -> dict[str, JsonValue]:
     return {"object": str(wanted), "live": "absent", "owner": "unknown: there is no live object"}
 
 
-async def _live(client: KubeClient, wanted: ObjectId) -> JsonObject:
-    resource = await Mapper(client).group_kind(wanted.group_kind)
-    return await client.find(resource.path(wanted.namespace, wanted.name)) or EMPTY
+def _placed(wanted: ObjectId, *, is_namespaced: bool, namespace: str) -> ObjectId:
+    """With the namespace that its kind asks for: its own, or that of the option."""
+    if wanted.name in (".", "..") or (wanted.namespace and not is_namespaced):
+        form = "<namespace>/<name>" if is_namespaced else "<name>"
+        raise Refused(f"{wanted} can name no object", code=ErrorCode.USAGE, hint=f"write {wanted.group_kind}/{form}")
+    if wanted.namespace or not is_namespaced:
+        return wanted
+    require_namespace(namespace, subject=str(wanted))
+    return wanted._replace(namespace=namespace)
 
 
 async def _sync_of(client: KubeClient, live: JsonObject, *, wanted: ObjectId, namespace: str) -> JsonObject:
@@ -208,8 +227,9 @@ def _from_checkout(directory: Path, *, wanted: ObjectId, facts: JsonObject, poli
 
 
 def _history(checkout: Checkout, *, wanted: ObjectId, facts: JsonObject, policy_path: str) -> dict[str, JsonValue]:
-    revision = text_at(facts, "accepted") or "HEAD"
-    request = checkout.request(RangeText(revision), policy_path=policy_path, now=SystemClock().wall())
+    revision, root = text_at(facts, "accepted") or "HEAD", text_at(facts, "root")
+    policy_path = policy_path or text_at(facts, "policyPath") or POLICY_PATH
+    request = checkout.request(RangeText(revision, root), policy_path=policy_path, now=SystemClock().wall())
     store = checkout.store
     path = text_at(facts, "path").removeprefix("(root)")
     found = load_set(store, tree=store.links(request.tip).tree, path=path, cache=DocumentCache())
@@ -222,7 +242,7 @@ def _history(checkout: Checkout, *, wanted: ObjectId, facts: JsonObject, policy_
     if touched is None:
         return place | {"history": f"unchanged since the root {request.root.commit}"}
     parent = store.links(touched).parents[0]
-    one = checkout.request(RangeText(f"{parent}..{touched}"), policy_path=policy_path, now=SystemClock().wall())
+    one = checkout.request(RangeText(f"{parent}..{touched}", root), policy_path=policy_path, now=SystemClock().wall())
     report = next((report for report in survey(store, request=one, cache=cache) if report.commit == touched), None)
     return place | ({"commit": to_json(report)} if report is not None else {"commit": {"commit": touched}})
 

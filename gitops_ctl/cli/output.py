@@ -96,7 +96,7 @@ def write_result(result: Result, *, form: Format, stream: TextIO | None = None) 
         case Format.YAML:
             out.write(_yaml_text({"apiVersion": API_VERSION, "kind": result.kind, **result.data}))
         case Format.NAME:
-            out.writelines(f"{name}\n" for name in result.names)
+            out.writelines(f"{clean(name)}\n" for name in result.names)
         case Format.TABLE | Format.WIDE:
             out.write(table_text(result.table, wide=form is Format.WIDE, width=_width(out)))
 
@@ -170,6 +170,12 @@ def _folded(lines: Sequence[Sequence[str]], limit: int) -> str:
 def clean(text: str) -> str:
     """Foreign text without control characters, so that it cannot move the cursor or end the line."""
     return "".join(character if character.isprintable() else " " for character in text)
+
+
+def say(*lines: str, err: bool = False) -> None:
+    """Write lines for people; whatever foreign text is in one, it stays one line and moves no cursor."""
+    for line in lines:
+        click.echo(clean(line), err=err)
 
 
 def error_text(error: GitopsError, *, coloured: bool = False) -> str:

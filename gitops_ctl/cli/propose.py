@@ -5,7 +5,8 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import ANNOTATION_REOPEN_AT, GROUP, VERSION
-from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
+from gitops_ctl.cli.connection import Target, checked_name, cluster_options, connected, require_namespace, run_async
+from gitops_ctl.cli.output import say
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
@@ -35,7 +36,7 @@ def reopen(
     """
     require_namespace(namespace)
     target = Target(kubeconfig, context, namespace)
-    run_async(_reopen(target, name=name, limit_s=timeout if wait else 0.0, clock=SystemClock()))
+    run_async(_reopen(target, name=checked_name(name), limit_s=timeout if wait else 0.0, clock=SystemClock()))
 
 
 async def _reopen(target: Target, *, name: str, limit_s: float, clock: Clock) -> None:
@@ -51,7 +52,7 @@ async def _reopen(target: Target, *, name: str, limit_s: float, clock: Clock) ->
             status = object_at(await client.get(path), "status")
             if text_at(status, "lastHandledReopenAt") == token:
                 ready = condition_of(status, "Ready") or {}
-                click.echo(f"{text_at(ready, 'reason')}: {text_at(ready, 'message')}")
+                say(f"{text_at(ready, 'reason')}: {text_at(ready, 'message')}")
                 return
             await clock.sleep(_POLL_S)
     if limit_s:

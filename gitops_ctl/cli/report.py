@@ -16,7 +16,7 @@ import click
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.events import newest_events
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
-from gitops_ctl.cli.output import API_VERSION
+from gitops_ctl.cli.output import API_VERSION, say
 from gitops_ctl.cli.rollout.report import rollouts_html
 from gitops_ctl.cli.rollout.status import rollout_summaries
 from gitops_ctl.cli.status import summary_of
@@ -67,7 +67,7 @@ def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, n
     """Write a self-contained HTML page of sources, syncs, what was refused or held and why, drift, rollouts with their timeline, and events."""
     page = page_of(run_async(_state(Target(kubeconfig, context, namespace))))
     if file is None:
-        click.echo(page, nl=False)
+        say(*page.splitlines())
         return
     try:
         file.write_text(page, encoding="utf-8")

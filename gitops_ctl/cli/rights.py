@@ -8,7 +8,7 @@ import yaml
 
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
-from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
+from gitops_ctl.cli.connection import Target, checked_name, cluster_options, connected, require_namespace, run_async
 from gitops_ctl.cli.installing import applier_rights, required_rules
 from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.core.codes import ErrorCode
@@ -31,7 +31,7 @@ def rights(*, name: str, kubeconfig: Path | None, context: str | None, namespace
     apply yet is among them.  They hold in every namespace; to confine them, bind the ClusterRole by RoleBindings instead.
     """
     require_namespace(namespace)
-    found = run_async(_rights(Target(kubeconfig, context, namespace), name=name))
+    found = run_async(_rights(Target(kubeconfig, context, namespace), name=checked_name(name)))
     click.echo(yaml.safe_dump_all(found, sort_keys=False), nl=False)
 
 

@@ -8,14 +8,13 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, Kind
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, Kind, ready_of
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.rollout.status import is_under_way, rollout_summaries, write_rollout
 from gitops_ctl.cli.switches import is_fine, switch_summaries
 from gitops_ctl.cli.topology.status import is_running, topology_summaries
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at, text_at
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.transport import KubeClient
@@ -54,7 +53,7 @@ async def summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]
 
 async def _status(target: Target, *, watch: bool, form: Format) -> int:
     clock = SystemClock()
-    shown: list[JsonObject] = []
+    shown: list[JsonObject] | None = None
     async with connected(target) as client:
         while True:
             found = await summaries(client, namespace=target.namespace)
@@ -75,7 +74,7 @@ def _write(found: Sequence[JsonObject], *, form: Format, repaint: bool) -> None:
     write_result(Result("StatusList", {"items": list(found)}, table, names), form=form)
     if form is Format.TABLE:
         if not found:
-            click.echo("there are no sources and no syncs here; `gitops-ctl bootstrap` makes the first", err=True)
+            say("there are no sources and no syncs here; `gitops-ctl bootstrap` makes the first", err=True)
         for item in found:
             _write_details(item)
             write_rollout(item)
@@ -85,31 +84,31 @@ def _write_details(item: JsonObject) -> None:
     place = "/".join(text for name in ("kind", "namespace", "name") if (text := text_at(item, name)))
     rejected = object_at(item, "rejected")
     if rejected:
-        click.echo(f"\n{place}: refused commit {text_at(rejected, 'commit')[:12]}")
+        say("", f"{place}: refused commit {text_at(rejected, 'commit')[:12]}")
         for name in ("reason", "path", "verb", "rule", "hint"):
             if text_at(rejected, name):
-                click.echo(f"  {name + ':':<8}{text_at(rejected, name)}")
+                say(f"  {name + ':':<8}{text_at(rejected, name)}")
     held = objects_at(item, "held")
     if held:
-        click.echo(f"\n{place}: {int_at(item, 'heldCount', default=len(held))} held")
+        say("", f"{place}: {int_at(item, 'heldCount', default=len(held))} held")
         for one in held:
             where = f" ({text_at(one, 'file')}:{int_at(one, 'line')})" if text_at(one, "file") else ""
-            click.echo(f"  {text_at(one, 'object')}{where}: {text_at(one, 'reason')}: {text_at(one, 'message')}")
+            say(f"  {text_at(one, 'object')}{where}: {text_at(one, 'reason')}: {text_at(one, 'message')}")
         _write_rest(int_at(item, "heldCount") - len(held))
     drift = objects_at(item, "drift")
     if drift:
-        click.echo(f"\n{place}: {int_at(item, 'driftCount', default=len(drift))} drifted")
+        say("", f"{place}: {int_at(item, 'driftCount', default=len(drift))} drifted")
         for one in drift:
             pointers = ", ".join(str(pointer) for pointer in _texts(one, "pointers"))
             manager = f" by {text_at(one, 'manager')}" if text_at(one, "manager") else ""
             more = f" and {int_at(one, 'more')} more fields" if int_at(one, "more") else ""
-            click.echo(f"  {text_at(one, 'object')}: {text_at(one, 'change')}{manager} {pointers}{more}".rstrip())
+            say(f"  {text_at(one, 'object')}: {text_at(one, 'change')}{manager} {pointers}{more}".rstrip())
         _write_rest(int_at(item, "driftCount") - len(drift))
 
 
 def _write_rest(count: int) -> None:
     if count > 0:
-        click.echo(f"  and {count} more; `gitops-ctl diff` in a checkout lists all")
+        say(f"  and {count} more; `gitops-ctl diff` in a checkout lists all")
 
 
 def _texts(tree: JsonObject, name: str) -> tuple[str, ...]:
@@ -120,7 +119,7 @@ def _texts(tree: JsonObject, name: str) -> tuple[str, ...]:
 def summary_of(kind: Kind, tree: JsonObject) -> JsonObject:
     """The stable form of one object, for JSON and for the table."""
     state = object_at(tree, "status")
-    ready = condition_of(state, "Ready") or EMPTY
+    ready = ready_of(tree)
     revision = text_at(state, "lastAppliedRevision") or text_at(state, "accepted", "revision")
     return {
         "kind": kind.name,

@@ -13,7 +13,7 @@ from typing import Final, TypeVar
 import click
 
 from gitops_ctl.cli.checkoutfiles import require_checkout
-from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
+from gitops_ctl.cli.connection import Target, checked_name, checked_namespace, cluster_options, connected, run_async
 from gitops_ctl.cli.consent import agree, blob_id
 from gitops_ctl.cli.preparing import CHANGED, SAME, Place, places_in, replace_file, say_what_to_sign, show_change
 from gitops_ctl.cli.rollout.blocks import (
@@ -317,7 +317,8 @@ def _both(asked: Asked) -> tuple[Place, LiveRollout]:
 
 async def _read(target: Target, namespace: str, name: str) -> LiveRollout:
     async with connected(target) as client:
-        tree = await client.find(f"{_API}/namespaces/{namespace}/iosxesoftwarerollouts/{name}")
+        scope = f"{_API}/namespaces/{checked_namespace(namespace)}"
+        tree = await client.find(f"{scope}/iosxesoftwarerollouts/{checked_name(name)}")
         if tree is None:
             message = f"there is no rollout {namespace}/{name} in the cluster"
             raise NotFound(message, subject=name, hint=f"see `gitops-ctl explain rollout {namespace}/{name}`")

@@ -5,8 +5,8 @@ from typing import Final
 
 import click
 
-from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.connection import Target, checked_name, checked_namespace, cluster_options, connected, run_async
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.rollout.progress import wave_name
 from gitops_ctl.cli.rollout.reader import RolloutReader
 from gitops_ctl.cli.rollout.seen import Seen, Unmet
@@ -28,7 +28,9 @@ def rollout(*, name: str, kubeconfig: Path | None, context: str | None, namespac
     Reads with your own rights and changes nothing.  What they do not allow to see is named.
     """
     place, _, plain = name.rpartition("/")
-    seen, unseen = run_async(_read(Target(kubeconfig, context, place or namespace), plain))
+    seen, unseen = run_async(
+        _read(Target(kubeconfig, context, checked_namespace(place) or namespace), checked_name(plain))
+    )
     _write(seen, why(seen), unseen, form=output)
 
 
@@ -49,13 +51,12 @@ def _write(seen: Seen, found: Why, unseen: tuple[str, ...], *, form: Format) -> 
     if form not in _FOR_PEOPLE:
         write_result(Result("RolloutExplanation", data, Table(_COLUMNS, rows), names), form=form)
         return
-    for line in _first_lines(seen, found.first):
-        click.echo(line)
+    say(*_first_lines(seen, found.first))
     if rows:
         click.echo("")
         write_result(Result("RolloutExplanation", data, Table(_COLUMNS, rows), names), form=form)
     if unseen:
-        click.echo(f"\nNot looked at: {listed(unseen)}.")
+        say("", f"Not looked at: {listed(unseen)}.")
 
 
 def _words(unmet: Unmet) -> tuple[str, str]:

@@ -2,8 +2,7 @@
 
 from typing import TYPE_CHECKING, Final
 
-import click
-
+from gitops_ctl.cli.output import say
 from gitops_ctl.cli.rollout.progress import KIND, detail_lines, rollout_summary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -37,9 +36,8 @@ def write_rollout(item: JsonObject) -> None:
     lines = list(detail_lines(item)) if text_at(item, "kind") == KIND else []
     if lines:
         place = "/".join(text_at(item, name) for name in ("kind", "namespace", "name"))
-        click.echo(f"\n{place}: {text_at(item, 'phase') or 'Planning'}, to {text_at(item, 'targetVersion')}")
-        for line in lines:
-            click.echo(line)
+        say("", f"{place}: {text_at(item, 'phase') or 'Planning'}, to {text_at(item, 'targetVersion')}")
+        say(*lines)
 
 
 async def _listed(client: "KubeClient", plural: str, namespace: str) -> tuple[JsonObject, ...]:

@@ -3,9 +3,10 @@
 from datetime import datetime
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.cli.kinds import ready_of
 from gitops_ctl.cli.topology.world import SOURCES, kueue_path
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import condition_of
+from gitops_ctl.core.conditions import condition_of, is_true
 from gitops_ctl.core.duration import to_text
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
@@ -37,8 +38,8 @@ def is_running(item: JsonObject) -> bool:
 def source_summary(tree: JsonObject) -> JsonObject:
     """The stable form of one source."""
     status = object_at(tree, "status")
-    ready, valid = (condition_of(status, kind) or EMPTY for kind in ("Ready", "Valid"))
-    message = text_at(valid, "message") if text_at(ready, "status") != "True" else ""
+    ready, valid = ready_of(tree), condition_of(status, "Valid") or EMPTY
+    message = text_at(valid, "message") if not is_true(status, "Ready") else ""
     return {
         "kind": "TopologySource",
         "namespace": "",

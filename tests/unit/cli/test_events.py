@@ -47,3 +47,19 @@ async def test_events_of_queues_and_nodes_are_shown_when_they_are_our_own() -> N
         await others.flush()
         found = await newest_events(client, namespace="", limit=50)
     assert [(item["object"], item["reason"]) for item in found] == [("ClusterQueue/epyc", "DrainStuck")]
+
+
+async def test_an_event_that_happened_again_stands_at_its_last_time() -> None:
+    events = "/apis/events.k8s.io/v1/namespaces/default/events"
+    times = [f"2026-11-30T0{hour}:00:00.000000Z" for hour in (1, 2, 3)]
+    common: JsonObject = {
+        "regarding": {"apiVersion": "gitops-ctl.dev/v1alpha1", "kind": "Sync", "name": "a", "namespace": "default"},
+        **dict.fromkeys(("action", "reason", "reportingController", "reportingInstance"), "tests"),
+        "type": "Normal",
+    }
+    series: JsonObject = {"count": 2, "lastObservedTime": times[2]}
+    async with direct_client(ApiServer(), component="tests", clock=SystemClock()) as client:
+        await client.create(events, {**common, "metadata": {"name": "a"}, "eventTime": times[0], "series": series})
+        await client.create(events, {**common, "metadata": {"name": "b"}, "eventTime": times[1]})
+        found = await newest_events(client, namespace="", limit=1)
+    assert [(item["time"], item["count"]) for item in found] == [(times[2], 2)]

@@ -2,20 +2,25 @@
 
 import json
 import socket
+from contextlib import nullcontext
 from pathlib import Path
+from unittest.mock import AsyncMock
 
 import pytest
 
 from gitops_ctl.cli import main
-from gitops_ctl.cli.explain import _state, last_apply
+from gitops_ctl.cli.connection import Target
+from gitops_ctl.cli.explain import _from_checkout, _placed, _state, last_apply
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, parse_named
 from gitops_ctl.cli.output import Format
-from gitops_ctl.cli.status import _write, summary_of
+from gitops_ctl.cli.status import _status, _write, summary_of
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.trust.declared import Owner, declared, owner_of
+from tests.support.git_repos import RepoBuilder
+from tests.support.product import config_map
 from tests.support.sync import documents
 
 READY: JsonObject = {
@@ -201,3 +206,65 @@ def test_explain_says_why_an_object_is_kept() -> None:
     sync: JsonObject = {"status": {"conditions": [{"type": "Ready", "message": f"applied; kept on purpose: {why}"}]}}
     assert _state(sync, NAME)["kept"] == why
     assert "kept" not in _state(sync, ObjectId.parse("ConfigMap/lab/other"))
+
+
+@pytest.mark.parametrize(("observed", "ready"), [(1, "Unknown"), (2, "True")])
+def test_ready_counts_only_when_it_was_said_of_the_present_spec(observed: int, ready: str) -> None:
+    state: JsonObject = {"observedGeneration": observed, "conditions": [{**READY, "status": "True"}]}
+    assert summary_of(SYNC, {"metadata": {"generation": 2}, "status": state})["ready"] == ready
+
+
+@pytest.mark.parametrize("form", [Format.TABLE, Format.NAME])
+def test_foreign_text_moves_no_cursor_and_forges_no_line(form: Format, capsys: pytest.CaptureFixture[str]) -> None:
+    text = "a\x1b]0;title\x07\nforged"
+    told: JsonObject = {"message": text, "path": text, "pointers": [text]}
+    item: JsonObject = {"kind": "Sync", "name": text, "rejected": told, "held": [told], "drift": [told]}
+    _write([item], form=form, repaint=False)
+    lines = capsys.readouterr().out.split("\n")
+    assert all(line.isprintable() and not line.startswith("forged") for line in lines)
+
+
+async def test_a_watch_of_nothing_says_so(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
+    monkeypatch.setattr("gitops_ctl.cli.status.connected", nullcontext)
+    monkeypatch.setattr("gitops_ctl.cli.status.summaries", AsyncMock(side_effect=[[], EOFError]))
+    monkeypatch.setattr("gitops_ctl.cli.status._REFRESH_S", 0)
+    with pytest.raises(EOFError):
+        await _status(Target(None, None, ""), watch=True, form=Format.TABLE)
+    assert "there are no sources" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "suspend gsrc/main#x -n lab",
+        "resume gsync/main?dryRun=All -n lab",
+        "status -n ../lab",
+        "rights .. -n lab",
+        "propose reopen a#b -n lab",
+        "explain rollout lab/a#b",
+        "explain ConfigMap/../a",
+    ],
+)
+def test_a_name_that_would_lead_elsewhere_is_refused(line: str, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main.run(line.split()) == 1
+    assert "is no name of a" in capsys.readouterr().err
+
+
+def test_explain_takes_the_namespace_of_the_option_where_the_kind_needs_one() -> None:
+    bare = ObjectId.parse("ConfigMap/a")
+    assert _placed(bare, is_namespaced=True, namespace="lab") == NAME
+    assert _placed(NAME, is_namespaced=True, namespace="team") == NAME
+    assert _placed(bare, is_namespaced=False, namespace="lab") == bare
+    with pytest.raises(Refused, match="no namespace is named"):
+        _placed(bare, is_namespaced=True, namespace="")
+    with pytest.raises(Refused, match="can name no object"):
+        _placed(NAME, is_namespaced=False, namespace="")
+
+
+def test_explain_reads_history_by_the_policy_path_and_from_the_root_of_the_source(tmp_path: Path) -> None:
+    repo = RepoBuilder(tmp_path / "repo")
+    repo.commit({"policy.yaml": "{}"})
+    root = repo.commit({"site/a.yaml": config_map("a")})
+    facts: JsonObject = {"path": "site", "targetNamespace": "lab", "policyPath": "policy.yaml", "root": root}
+    found = _from_checkout(repo.path, wanted=NAME, facts=facts, policy_path="")
+    assert found["history"] == f"unchanged since the root {root}"
