@@ -7,9 +7,10 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.local.controlplane import Options
@@ -67,8 +68,10 @@ def up(  # noqa: PLR0913 - each is an option
     engine answers, or programs that are built once from Go modules (about ten minutes on two cores).  Into a cluster that is named,
     and into kind, nothing is installed: `gitops-ctl bootstrap` does that.
     """
-    if forge and (kubeconfig is not None or provider == Provider.KIND.value):
-        raise click.UsageError("--forge needs a system that is made of processes")
+    if (forge or foreground) and (kubeconfig is not None or provider == Provider.KIND.value):
+        raise click.UsageError(f"{'--forge' if forge else '--foreground'} needs a system that is made of processes")
+    if context and kubeconfig is None:
+        raise click.UsageError("--context needs --kubeconfig")
     request = Request(
         directory=directory.absolute(),
         kubeconfig=kubeconfig and kubeconfig.absolute(),
@@ -97,13 +100,15 @@ def up(  # noqa: PLR0913 - each is an option
 
 
 @click.command()
-@click.option("--purge", is_flag=True, help="Remove its data, certificates and logs too.")
+@click.option("--purge", is_flag=True, help="Remove its data, certificates and logs too; other files stay.")
 @_directory
 def down(purge: bool, directory: Path) -> None:
     """Stop the local system.  Its data is kept for the next `up`, unless --purge is given."""
     folder = SystemFolder(directory.absolute())
     was_up = asyncio.run(take_down(folder, purge=purge))
     click.echo("stopped" if was_up else "nothing was up", err=True)
+    if purge and (left := folder.names()):
+        say(f"left in {folder.path}, since `up` did not make it: {listed(left)}", err=True)
 
 
 def _result(state: SystemState) -> Result:

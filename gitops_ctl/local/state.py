@@ -1,5 +1,6 @@
 """The folder of one local system, and what is known about it.
 
+.gitops-ctl-system  marks the folder as ours, and names what was in it before: that is never removed
 system.json    what runs: written when it is ready, removed when it stops
 lock           held by the process that runs it, with its id: whoever cannot take it knows that the system is up
 last-failure   why the last run ended by itself
@@ -7,8 +8,10 @@ ports.json     ports of the last start, preferred at the next
 certs/         authorities, keys, certificates
 etcd/          the data; survives `down`, removed by `down --purge`
 gitea/         the forge with its accounts and repositories, when one was asked for; as etcd/
+cache/         what the manager fetched
 logs/          one file per process, and audit.log when asked for
 *.kubeconfig   admin, and one per further identity
+*.yaml         the audit policy and the stages of kwok
 """
 
 import fcntl
@@ -24,6 +27,8 @@ from typing import IO
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.local.certificates import write_private
+
+_MADE = ("certs", "etcd", "gitea", "cache", "logs", "admin.kubeconfig", "audit-policy.yaml", "kwok-stages.yaml")
 
 
 def state_home() -> Path:
@@ -66,9 +71,22 @@ class SystemFolder:
         self._failure = path / "last-failure"
         self._ports = path / "ports.json"
         self._lock = path / "lock"
+        self._mark = path / ".gitops-ctl-system"
 
     def create(self) -> None:
+        """Make the folder, or take one that is there, and mark it before anything else is put into it."""
         self.path.mkdir(parents=True, exist_ok=True, mode=0o700)
+        found = self.names()
+        with suppress(FileExistsError), self._mark.open("x") as stream:
+            json.dump(found, stream)
+
+    def names(self) -> list[str]:
+        """Of everything in the folder; none when it is not there."""
+        return sorted(entry.name for entry in self.path.glob("*"))
+
+    def is_ours(self) -> bool:
+        """Whether a local system was ever made here."""
+        return self._mark.is_file() or self.state() is not None
 
     def ports(self) -> tuple[int, ...]:
         """Ports of the last start, none when they are not known."""
@@ -107,8 +125,24 @@ class SystemFolder:
             self._failure.unlink(missing_ok=True)
 
     def remove(self) -> None:
-        """Delete the folder with everything in it; only while holding it."""
-        shutil.rmtree(self.path)
+        """Delete what a system makes, and the folder when nothing else is in it; only while holding it."""
+        issued = [f"{certificate.stem}.kubeconfig" for certificate in self.certs.glob("*.crt")]
+        for name in {*_MADE, *issued} - self._found_at_first():
+            made = self.path / name
+            if made.is_dir() and not made.is_symlink():
+                shutil.rmtree(made)
+            else:
+                made.unlink(missing_ok=True)
+        for record in (self._system, self._failure, self._ports, self._lock, self._mark):
+            record.unlink(missing_ok=True)
+        if not self.names() and not self.path.is_symlink():
+            self.path.rmdir()
+
+    def _found_at_first(self) -> set[str]:
+        """What was here before the first start; everything, where the mark does not say."""
+        with suppress(OSError, ValueError, TypeError):
+            return set(json.loads(self._mark.read_bytes()))
+        return set(self.names())
 
     def is_held(self) -> bool:
         """Whether a process runs this system, also one that is still starting or stopping."""

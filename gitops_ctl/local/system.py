@@ -13,7 +13,7 @@ from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.local.binaries import ASSETS_VARIABLE, find_binaries
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import find_gitea
@@ -106,11 +106,21 @@ async def job_for(request: Request, *, progress: Progress) -> Job:
 async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
     """Stop what `bring_up` made; with `purge` its data goes too.  False when nothing was up.
 
-    A cluster that was only named by its kubeconfig is forgotten, never touched.
+    A cluster that was only named by its kubeconfig is forgotten, never touched.  What others put into the folder stays.
 
     Raises:
         TerminalError: it did not stop (LOCAL_SYSTEM).
+        Refused: `purge` of a folder that holds something, but never held a system (USAGE).
     """
+    if not folder.is_ours():
+        if purge and folder.names():
+            raise Refused(
+                "no local system was made in this folder, so nothing in it is removed",
+                code=ErrorCode.USAGE,
+                subject=str(folder.path),
+                hint="give the --directory that `gitops-ctl up` was given",
+            )
+        return False
     was_up = await stop_supervisor(folder)
     state = folder.state()
     if state is not None and state.kind == "kind":
