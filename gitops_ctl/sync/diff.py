@@ -59,26 +59,58 @@ def _compare(live: JsonValue, wanted: JsonValue, pointer: str, found: list[Diffe
             _compare(live.get(key), wanted.get(key), f"{pointer}/{_escaped(key)}", found)
     elif _is_list(live) and _is_list(wanted):
         _compare_lists(_items(live), _items(wanted), pointer, found)
-    elif live != wanted:
-        found.append(Difference(pointer or "/", _shielded(pointer, live), _shielded(pointer, wanted)))
+    elif not _is_same(live, wanted):
+        found.append(_difference(pointer or "/", live, wanted))
+
+
+def _difference(pointer: str, live: JsonValue, wanted: JsonValue) -> Difference:
+    return Difference(pointer, _shielded(pointer, live), _shielded(pointer, wanted))
+
+
+def _is_same(live: JsonValue, wanted: JsonValue) -> bool:
+    """As JSON has it: for Python 1 equals True."""
+    if isinstance(live, Mapping) and isinstance(wanted, Mapping):
+        return live.keys() == wanted.keys() and all(_is_same(live[key], wanted[key]) for key in live)
+    if _is_list(live) and _is_list(wanted):
+        return len(_items(live)) == len(_items(wanted)) and all(map(_is_same, _items(live), _items(wanted)))
+    return live == wanted and isinstance(live, bool) == isinstance(wanted, bool)
 
 
 def _compare_lists(
     live: Sequence[JsonValue], wanted: Sequence[JsonValue], pointer: str, found: list[Difference]
 ) -> None:
+    """The key is a guess and only names the place: items that share it are compared together, and the order counts."""
     key = _merge_key([*live, *wanted])
     if not key:
-        if list(live) != list(wanted):
-            found.append(Difference(pointer, _shielded(pointer, live), _shielded(pointer, wanted)))
+        if not _is_same(live, wanted):
+            found.append(_difference(pointer, live, wanted))
         return
-    before = {str(item[key]): item for item in live if isinstance(item, Mapping)}
-    after = {str(item[key]): item for item in wanted if isinstance(item, Mapping)}
-    for name in [*before, *(name for name in after if name not in before)]:
-        _compare(before.get(name), after.get(name), f"{pointer}/{_escaped(f'{key}={name}')}", found)
+    before, after = _by_name(live, key), _by_name(wanted, key)
+    for name in {**before, **after}:
+        old, new, place = before.get(name, []), after.get(name, []), f"{pointer}/{_escaped(name)}"
+        if len(old) <= 1 and len(new) <= 1:
+            _compare(old[0] if old else None, new[0] if new else None, place, found)
+        elif not _is_same(old, new):
+            found.append(_difference(place, old or None, new or None))
+    staying = {name for name, items in before.items() if len(items) == len(after.get(name, ()))}
+    was, becomes = ([name for item in items if (name := _name(item, key)) in staying] for items in (live, wanted))
+    if was != becomes:
+        found.append(_difference(pointer, was, becomes))
+
+
+def _name(item: JsonValue, key: str) -> str:
+    return f"{key}={item[key]}" if isinstance(item, Mapping) else ""
+
+
+def _by_name(items: Sequence[JsonValue], key: str) -> dict[str, list[JsonValue]]:
+    found: dict[str, list[JsonValue]] = {}
+    for item in items:
+        found.setdefault(_name(item, key), []).append(item)
+    return found
 
 
 def _merge_key(items: Sequence[JsonValue]) -> str:
-    """A member by which the objects of a list can be told apart; empty when there is none."""
+    """A member by which the objects of a list are named; empty when there is none."""
     trees = [item for item in items if isinstance(item, Mapping)]
     if not trees or len(trees) != len(items):
         return ""

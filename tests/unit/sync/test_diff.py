@@ -1,8 +1,11 @@
 """What differs between a live object and the answer of a dry run, and what must never be shown."""
 
+import json
 from typing import Any
 
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from gitops_ctl.sync.diff import Difference, differences, last_writer, rendered
 from gitops_ctl.sync.driftreport import compared
@@ -21,7 +24,7 @@ def an(**members: Any) -> dict[str, Any]:
         (an(status={"x": 1}), an(status={"x": 2}), []),
         (
             an(spec={"ports": [{"name": "a"}, {"name": "b", "port": 1}]}),
-            an(spec={"ports": [{"name": "b", "port": 2}, {"name": "a"}]}),
+            an(spec={"ports": [{"name": "a"}, {"name": "b", "port": 2}]}),
             ["/spec/ports/name=b/port"],
         ),
         (an(spec={"args": ["x", "y"]}), an(spec={"args": ["y", "x"]}), ["/spec/args"]),
@@ -30,6 +33,38 @@ def an(**members: Any) -> dict[str, Any]:
 )
 def test_every_place_that_differs_is_named_once(live: Any, wanted: Any, pointers: list[str]) -> None:
     assert [item.pointer for item in differences(live, wanted)] == pointers
+
+
+DEFAULT, UDP, TCP = {"name": "default", "namespace": "lab"}, {"port": 53, "protocol": "UDP"}, {"port": 53}
+
+
+@pytest.mark.parametrize(
+    ("live", "wanted", "pointers"),
+    [
+        ([DEFAULT], [{**DEFAULT, "namespace": "other"}, DEFAULT], ["/spec/name=default"]),
+        ([UDP, TCP], [TCP], ["/spec/port=53"]),
+        ([UDP, TCP], [UDP, TCP], []),
+        ([{"name": "a"}, {"name": "b"}], [{"name": "b"}, {"name": "a"}], ["/spec"]),
+        ([{"name": "b"}], [{"name": "a"}, {"name": "b"}], ["/spec/name=a"]),
+    ],
+    ids=["a namesake comes", "a namesake goes", "namesakes stay", "order", "a new first one moves nothing"],
+)
+def test_namesakes_and_the_order_of_a_list_count(live: Any, wanted: Any, pointers: list[str]) -> None:
+    assert [item.pointer for item in differences(an(spec=live), an(spec=wanted))] == pointers
+
+
+LISTS = st.lists(st.fixed_dictionaries({}, optional={"name": st.sampled_from(["a", 1, "1", True])}), max_size=3)
+
+
+@given(LISTS, LISTS)
+def test_lists_differ_exactly_when_their_json_does(live: Any, wanted: Any) -> None:
+    assert bool(differences(an(spec=live), an(spec=wanted))) == (json.dumps(live) != json.dumps(wanted))
+
+
+def test_secret_values_of_namesakes_are_not_shown() -> None:
+    old, new = ({"name": "DB_PASSWORD", "value": value} for value in ("old-value", "new-value"))
+    (line,) = rendered(differences(an(spec=[old]), an(spec=[old, new])))
+    assert "-value" not in line
 
 
 def test_metadata_of_the_server_is_no_difference() -> None:
