@@ -1,10 +1,11 @@
 """`suspend`, `resume` and `reconcile`: a person's hand on a source or a Sync.
 
-`suspend` and `resume` change `spec.suspend` of the live object.  Where a Sync comes from Git, the value in Git wins at the
-next pass, and the command says so.
+`suspend` and `resume` change `spec.suspend` of the live object and do not keep that field.  Where a Sync comes from Git and its
+document has a value, now or later, that one wins at the next pass, and the command says so.
 """
 
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
@@ -13,11 +14,15 @@ from gitops_ctl.cli.connection import Target, cluster_options, connected, run_as
 from gitops_ctl.cli.kinds import Named, parse_named
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import TransientError
-from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, text_at
+from gitops_ctl.core.errors import Conflict, TransientError
+from gitops_ctl.core.jsonvalue import JsonObject, bool_at, object_at, objects_at, text_at
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.transport import KubeClient
 
 _MANAGER = "gitops-ctl-cli"
 _POLL_S = 0.2
+_TRIES = 5
 
 
 @click.command()
@@ -54,12 +59,37 @@ def reconcile(
 
 async def _set_suspend(target: Target, *, named: Named, value: bool) -> None:
     async with connected(target) as client:
-        tree = await client.patch_merge(named.path, {"spec": {"suspend": value}}, manager=_MANAGER)
+        tree = await set_suspend(client, named=named, value=value)
     click.echo(f"{named} {'suspended' if value else 'resumed'}")
     if text_at(tree, "metadata", "annotations", ANNOTATION_OWNER_ID):
         click.echo(
-            "note: this object comes from Git, where its own value wins at the next pass of the Sync that applies it"
+            "note: this object comes from Git; where its document sets spec.suspend, that value wins at the next pass of the"
+            " Sync that applies it"
         )
+
+
+async def set_suspend(client: "KubeClient", *, named: Named, value: bool) -> JsonObject:
+    """Set the field and give it up: as its owner we would hold every later commit that sets another value.
+
+    Raises:
+        GitopsError: it cannot be written.  TransientError: it is set, but could not be given up.
+    """
+    tree = await client.patch_merge(named.path, {"spec": {"suspend": value}}, manager=_MANAGER)
+    for _ in range(_TRIES):
+        managers = [text_at(entry, "manager") for entry in objects_at(tree, "metadata", "managedFields")]
+        if _MANAGER not in managers:
+            return tree
+        place = f"/metadata/managedFields/{managers.index(_MANAGER)}"
+        is_ours: JsonObject = {"op": "test", "path": f"{place}/manager", "value": _MANAGER}
+        try:
+            tree = await client.patch_json(named.path, [is_ours, {"op": "remove", "path": place}], manager=_MANAGER)
+        except Conflict:  # a write of the status has moved the entries
+            tree = await client.get(named.path)
+    raise TransientError(
+        "spec.suspend is set, but others write all the time: a commit that sets it would be held",
+        subject=str(named),
+        hint="run the command again",
+    )
 
 
 def _say_if_suspended(tree: JsonObject, named: Named) -> None:
