@@ -1,25 +1,28 @@
 """The values of `gitops-ctl diff`: what would become of each object.  Pure; asking the server is in `compare`."""
 
 import enum
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT
+from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, FIELD_MANAGER
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.sync.diff import Difference, differences, secret_keys_changed
 from gitops_ctl.sync.model import UNSEEN, Desired, DesiredState, Entry, Mode
 from gitops_ctl.sync.plan import Facts, plan
 from gitops_ctl.sync.prune import hidden_entries
+from gitops_ctl.sync.takeover import is_applied_by
 
 _MARKS: Final = frozenset(
     f"/metadata/annotations/{name.replace('/', '~1')}"
     for name in (ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT)
 )
 _LAST_APPLIED: Final = "last-applied-configuration"
+_FOLLOWED: Final = ("path", "targetNamespace", "prune", "onDocumentError")
+"""Of the spec of a Sync.  Never account, cluster or source: a checkout does not choose whom we ask, and as whom."""
 
 
 class Action(enum.StrEnum):
@@ -107,6 +110,42 @@ class Comparison:
 def in_order(items: list[Item]) -> tuple[Item, ...]:
     """What changes first, then what waits, then the rest; by object within."""
     return tuple(sorted(items, key=lambda item: (_ORDER[item.action], item.object)))
+
+
+def in_turn(first: Comparison, then: Comparison) -> Comparison:
+    """One answer for two passes: the one that applies a new spec of the Sync still runs by the old one."""
+    later = {item.object for item in then.items if item.action.changes}
+    early = [item for item in first.items if item.action.changes and item.object not in later]
+    told = {item.object for item in early}
+    items = in_order([*early, *(item for item in then.items if item.object not in told)])
+    is_pruned_later = then.removals.digest or then.removals.blocked
+    return replace(then, items=items, removals=then.removals if is_pruned_later else first.removals)
+
+
+def with_declared_spec(live: JsonObject, document: JsonObject) -> JsonObject:
+    """A Sync with the folder, namespace and guards that it would have once its document is applied."""
+    ours: list[JsonObject] = []
+    others: list[JsonObject] = []
+    for entry in objects_at(live, "metadata", "managedFields"):
+        (ours if is_applied_by(entry, FIELD_MANAGER) else others).append(object_at(entry, "fieldsV1", "f:spec"))
+    spec = object_at(live, "spec")
+    after = _applied(spec, object_at(document, "spec"), ours=ours, others=others)
+    return {**live, "spec": {**spec, **{name: after.get(name) for name in _FOLLOWED}}}
+
+
+def _applied(
+    live: JsonObject, declared: JsonObject, *, ours: Sequence[JsonObject], others: Sequence[JsonObject]
+) -> JsonObject:
+    """As the server merges: what the document leaves out goes only when it is ours alone."""
+    found = dict(declared)
+    for name, value in live.items():
+        key = f"f:{name}"
+        if isinstance(value, Mapping):
+            mine, theirs = ([object_at(fields, key) for fields in group] for group in (ours, others))
+            found[name] = _applied(value, object_at(declared, name), ours=mine, others=theirs)
+        elif any(key in fields for fields in others) or not any(key in fields for fields in ours):
+            found.setdefault(name, value)
+    return found
 
 
 def item_of(desired: Desired, action: Action, *, reason: str = "", message: str = "") -> Item:

@@ -1,7 +1,8 @@
 """`gitops-ctl diff`: what a checkout would change in the cluster, before it is pushed."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Final
 
@@ -12,18 +13,18 @@ import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.cli.compare import Question, checkout_revision, compare
-from gitops_ctl.cli.comparison import Action, Comparison, Finding, Item
+from gitops_ctl.cli.comparison import Action, Comparison, Finding, Item, in_turn, with_declared_spec
 from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
 from gitops_ctl.cli.history import open_checkout
-from gitops_ctl.cli.kinds import SYNC
-from gitops_ctl.cli.output import Format, Result, Table, clean, output_option, write_result
+from gitops_ctl.cli.kinds import INVENTORY, SYNC
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.topology.findings import live_findings
 from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
 from gitops_ctl.documents.collection import DocumentSet
 from gitops_ctl.documents.index import DocumentCache, load_directory, load_set
 from gitops_ctl.documents.worktree import repository_root
@@ -34,6 +35,7 @@ from gitops_ctl.sync.diff import rendered
 from gitops_ctl.sync.inventory import InventoryStore, Unit, recorded_of
 from gitops_ctl.sync.listing import Listing, Load
 from gitops_ctl.sync.loading import CheckedLoader
+from gitops_ctl.sync.model import Mode
 from gitops_ctl.sync.reconcile import account_of
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
@@ -86,7 +88,7 @@ def diff(  # noqa: PLR0913  each is an option
     found = run_async(compared(wish))
     write_result(result_of(found), form=output)
     if output in (Format.TABLE, Format.WIDE):
-        click.echo("\n".join(detail_lines(found)))
+        say(*detail_lines(found))
         if not as_sync and lacks_rights(found):
             account = "ask as the Sync's ServiceAccount with --as-sync, if you may impersonate it"
             click.echo(f"hint: you lack rights that the Sync may have: {account}", err=True)
@@ -109,28 +111,55 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
     Raises:
         GitopsError: something cannot be read.
     """
-    syncs = await _syncs(client, namespace=wish.target.namespace)
+    trees = (await client.list_all(SYNC.path(wish.target.namespace))).items
+    syncs = _readable(trees)
     sync = _chosen(syncs, wish)
-    system = await client.get("/api/v1/namespaces/kube-system")
+    cluster_uid = await _cluster_uid(client, syncs)
     revision = checkout_revision(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name))
     revisions = AcceptedRevisions()
     revisions.publish(revision)
     clusters = Clusters(client, on_change=lambda _owner, _item: None)
-    listing = Listing(
+    listing_of = partial(
+        Listing,
         revisions=revisions,
         load=CheckedLoader(reader_of(wish.directory, revision=wish.revision)),
-        cluster_uid=text_at(system, "metadata", "uid"),
-        syncs=lambda: syncs,
+        cluster_uid=cluster_uid,
         recorded=lambda other: recorded_of(client, other, owner=listing.owner_of(other)),
         are_in_one_cluster=clusters.are_same,
     )
+    listing: Listing = listing_of(syncs=lambda: syncs)
     unit = Unit(sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, listing.owner_of(sync))
     record = await InventoryStore(client, unit).load()
     async with clusters:
-        cluster = await clusters.of(sync)
         account = account_of(sync) if wish.as_sync else None
-        answer = await compare(Question(sync, cluster, listing, revision, record.entries, account))
+        question = Question(sync, await clusters.of(sync), listing, revision, record.entries, account)
+        answer = await compare(question)
+        declared = [await _as_declared(question, one, trees=trees) for one in syncs]
+        if declared != syncs:
+            sync, listing = _chosen(declared, wish), listing_of(syncs=lambda: declared)
+            answer = in_turn(answer, await compare(replace(question, sync=sync, listing=listing)))
     return replace(answer, findings=await _findings(client, wish, sync, listing.documents_of(sync, revision=revision)))
+
+
+async def _cluster_uid(client: KubeClient, syncs: Sequence[Sync]) -> str:
+    """Whoever has rights in one namespace only finds it in the owner id of an inventory there."""
+    try:
+        return text_at(await client.get("/api/v1/namespaces/kube-system"), "metadata", "uid")
+    except Forbidden:
+        for sync in syncs:
+            shard = await client.find(INVENTORY.path(sync.metadata.namespace, f"{sync.metadata.name}-0")) or EMPTY
+            if text_at(shard, "spec", "owner", "uid") == sync.metadata.uid:
+                return text_at(shard, "spec", "owner", "id").partition("/")[0]
+        raise
+
+
+async def _as_declared(question: Question, sync: Sync, *, trees: Sequence[JsonObject]) -> Sync:
+    """A Sync as its document in the checkout would make it; as it is where there is none that would be applied."""
+    document = await question.listing.document_of(sync, discovery=await question.cluster.mapper.all())
+    if document is None or document.mode in (Mode.IGNORE, Mode.IF_NOT_PRESENT):
+        return sync
+    live = next(tree for tree in trees if text_at(tree, "metadata", "uid") == sync.metadata.uid)
+    return next(iter(_readable([with_declared_spec(live, document.tree)])), sync)
 
 
 async def _findings(client: KubeClient, wish: Wish, sync: Sync, found: DocumentSet) -> tuple[Finding, ...]:
@@ -142,10 +171,9 @@ async def _findings(client: KubeClient, wish: Wish, sync: Sync, found: DocumentS
     return await live_findings(client, found.documents, options=wish.options, namespace=namespace, now=now)
 
 
-async def _syncs(client: KubeClient, *, namespace: str) -> list[Sync]:
-    """The Syncs of the namespace that can be read."""
+def _readable(trees: Sequence[JsonObject]) -> list[Sync]:
     found = []
-    for tree in (await client.list_all(SYNC.path(namespace))).items:
+    for tree in trees:
         try:
             found.append(parse_sync(tree))
         except GitopsError:
@@ -247,14 +275,13 @@ def detail_lines(found: Comparison) -> Iterator[str]:
     """For people, below the table: each changed member, the prune, and how much there is of what."""
     for item in found.items:
         if item.changes:
-            yield f"\n{item.object}"
-            yield from (f"  {clean(line)}" for line in rendered(item.changes))
+            yield from ("", str(item.object), *(f"  {line}" for line in rendered(item.changes)))
     if found.removals.digest:
-        yield f"\nset to prune: {found.removals.digest}"
+        yield from ("", f"set to prune: {found.removals.digest}")
     if found.removals.blocked:
-        yield f"prune is blocked: {clean(found.removals.blocked)}"
+        yield f"prune is blocked: {found.removals.blocked}"
     for finding in found.findings:
         place = f"{finding.file}:{finding.line}"
-        yield f"\n{finding.object} ({place}) would be {finding.reason}: {clean(finding.message)}"
+        yield from ("", f"{finding.object} ({place}) would be {finding.reason}: {finding.message}")
     counts = ", ".join(f"{count} {action.value}" for action, count in found.counts.items())
-    yield f"\n{found.sync}: {counts or 'nothing is declared'}"
+    yield from ("", f"{found.sync}: {counts or 'nothing is declared'}")

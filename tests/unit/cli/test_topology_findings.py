@@ -113,7 +113,7 @@ def test_a_finding_is_shown_with_its_place_and_holds_nothing():
     found = Comparison(
         NamespacedName("team-a", "fabric"), (), findings=(Finding(source, "a.yaml", 3, "SnapshotInvalid", "rule 8"),)
     )
-    assert "\nTopologySource.worker.gpustack.ai/hall-7 (a.yaml:3) would be SnapshotInvalid: rule 8" in [
+    assert "TopologySource.worker.gpustack.ai/hall-7 (a.yaml:3) would be SnapshotInvalid: rule 8" in [
         *detail_lines(found)
     ]
     assert result_of(found).data["findings"] == [

@@ -1,0 +1,78 @@
+"""`diff` and `suspend` beside a Sync on the server in memory.  Out of scope: their texts (tests/cluster)."""
+
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from gitops_ctl.cli.comparison import with_declared_spec
+from gitops_ctl.cli.connection import Target
+from gitops_ctl.cli.control import set_suspend
+from gitops_ctl.cli.diff import Wish, compared_by
+from gitops_ctl.cli.kinds import parse_named
+from gitops_ctl.core.errors import Forbidden
+from tests.doubles.apiserver import FakeApiServer
+from tests.support.api import a_sync
+from tests.support.sync_cluster import Bench, document, fake_bench
+
+
+def own(**spec: Any) -> dict[str, str]:
+    return {"site/sync.yaml": document(a_sync(name="site", namespace="lab", **{"path": "site", **spec}))}
+
+
+@pytest.fixture
+async def site(tmp_path: Path) -> AsyncIterator[Bench]:
+    """A Sync that applies itself and one ConfigMap."""
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+        await made.sync(path="site")
+        made.push({**own(prune={"enabled": True}), "site/a.yaml": made.config_map("a")})
+        await made.until_ready()
+        yield made
+
+
+async def actions(site: Bench) -> dict[str, str]:
+    found = await compared_by(site.admin, Wish(Target(None, None, "lab"), "site", site.repo.path, "HEAD", False))
+    return {item.object.name: item.action.value for item in found.items}
+
+
+async def test_diff_shows_what_follows_from_another_path_in_the_checkout(site: Bench) -> None:
+    moved = own(path="other", prune={"enabled": True})
+    site.repo.commit({**moved, "other/sync.yaml": moved["site/sync.yaml"], "other/b.yaml": site.config_map("b")})
+    assert await actions(site) == {"site": "change", "a": "prune", "b": "create"}
+
+
+async def test_diff_does_not_trust_a_guard_that_comes_with_the_removal(site: Bench) -> None:
+    site.repo.commit(own(prune={"enabled": False}), delete=["site/a.yaml"])
+    assert await actions(site) == {"site": "change", "a": "prune"}
+
+
+def test_a_setting_that_the_document_leaves_out_goes_only_when_nobody_else_has_it() -> None:
+    prune: Any = {"f:prune": {"f:enabled": {}}}
+    live = a_sync(path="site", prune={"enabled": True})
+    live["metadata"]["managedFields"] = [
+        {"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": {"f:spec": {"f:path": {}, **prune}}},
+        {"manager": "gitops-ctl-bootstrap", "operation": "Apply", "fieldsV1": {"f:spec": prune}},
+    ]
+    spec: Any = with_declared_spec(live, a_sync(serviceAccountName="other"))["spec"]
+    assert (spec["path"], spec["prune"], spec["serviceAccountName"]) == (None, {"enabled": True}, "applier")
+
+
+async def test_diff_needs_no_right_outside_of_the_namespace(site: Bench, monkeypatch: pytest.MonkeyPatch) -> None:
+    get = site.admin.get
+
+    async def confined(path: str, **more: Any) -> Any:
+        if path.endswith("/kube-system"):
+            raise Forbidden("cannot get namespaces")
+        return await get(path, **more)
+
+    monkeypatch.setattr(site.admin, "get", confined)
+    assert await actions(site) == {"site": "same", "a": "same"}
+
+
+async def test_git_can_suspend_a_sync_that_a_person_has_suspended_and_resumed(site: Bench) -> None:
+    for value in (True, False):
+        await set_suspend(site.admin, named=parse_named("gsync/site", namespace="lab"), value=value)
+    await site.until_ready()
+    site.push(own(suspend=True))
+    await site.until_reason("Suspended")
