@@ -1,9 +1,10 @@
 """`gitops-ctl bootstrap`: from a repository address to a running, pinned source (gitops.md, section 23.1).
 
 It writes no commit, shows before it sends, asks, and can be repeated: equal values change nothing, other values are shown as a
-difference and asked for again, which is also how a new root is pinned.
+difference and asked for again, which is also how a new root is pinned.  What a repeat does not name stays.
 """
 
+import re
 import sys
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -11,41 +12,53 @@ from pathlib import Path
 
 import click
 import yaml
+from click.core import ParameterSource
 
-from gitops_ctl.api.names import POLICY_PATH, SYSTEM_NAMESPACE
-from gitops_ctl.cli.connection import Target, connected, run_async
+from gitops_ctl.api import patterns
+from gitops_ctl.api.gitops import parse_git_source, parse_sync
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.connection import (
+    Target,
+    checked_name,
+    checked_namespace,
+    cluster_of,
+    connected,
+    require_namespace,
+    run_async,
+)
 from gitops_ctl.cli.installing import (
-    ADMISSION,
     TENANT_MANAGER,
     Planned,
     Tenant,
     applier_rights,
+    git_source,
     planned,
     required_rules,
-    sync_accounts_of,
     sync_document,
-    tenant_objects,
+    write,
 )
 from gitops_ctl.cli.introduce import Introduction, Remote, introduced
-from gitops_ctl.cli.output import clean
+from gitops_ctl.cli.output import say
+from gitops_ctl.cli.repeating import Present, as_it_will_be, has_sync, present_of, wanted_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.jsonvalue import JsonObject, list_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, list_at
 from gitops_ctl.documents.index import DocumentCache, load_set
 from gitops_ctl.documents.schema import SchemaCatalog, is_crd
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import ChildTransport, Credentials
+from gitops_ctl.git.tree import entry_at
 from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.local.product import PRODUCT_MANAGER, established, product_objects, put
+from gitops_ctl.local.product import PRODUCT_MANAGER, established, product_objects
 from gitops_ctl.sync.order import RBAC_GROUP
 
 
 @dataclass(frozen=True, slots=True)
 class Wish:
-    """What the options say."""
+    """What the options say; `given` names those that stand on the command line."""
 
     target: Target
     remote: Remote
@@ -54,6 +67,7 @@ class Wish:
     expect_digest: str
     install: bool
     confirmed: bool
+    given: frozenset[str]
 
 
 @click.command()
@@ -82,12 +96,15 @@ class Wish:
 def bootstrap(**options: object) -> None:
     """Fetch URL, show root commit, policy digest and people, ask, and install a pinned source.
 
-    What is there already and equal is left alone; what differs is shown and asked for.
+    What is there already and equal is left alone; what differs is shown and asked for.  Of a source and a Sync that are
+    there, only the root and what the command line names are changed.
     """
-    run_async(_bootstrap(_wish(options)))
+    context = click.get_current_context()
+    given = frozenset(name for name in options if context.get_parameter_source(name) is not ParameterSource.DEFAULT)
+    run_async(_bootstrap(_wish(options, given=given)))
 
 
-def _wish(options: Mapping[str, object]) -> Wish:
+def _wish(options: Mapping[str, object], *, given: frozenset[str] = frozenset()) -> Wish:
     if options["yes"] and not (options["expect_commit"] and options["expect_digest"]):
         raise Refused(
             "--yes needs --expect-commit and --expect-digest: trust rests on what was compared",
@@ -115,6 +132,7 @@ def _wish(options: Mapping[str, object]) -> Wish:
         expect_digest=_text(options, "expect_digest"),
         install=not options["no_install"],
         confirmed=bool(options["yes"]),
+        given=given,
     )
 
 
@@ -132,14 +150,19 @@ def _remote(options: Mapping[str, object], secret: Mapping[str, str]) -> Remote:
 
 def _tenant(options: Mapping[str, object], secret: Mapping[str, str]) -> Tenant:
     """Root and digest are known after the fetch."""
+    require_namespace(_text(options, "namespace"))
+    path = _text(options, "path").strip("/")
+    if not re.fullmatch(patterns.FOLDER_PATH, path):
+        hint = "write it from the root of the repository, without . and .., such as clusters/lab"
+        raise Refused(f"--path {path!r} is no path of a folder", code=ErrorCode.USAGE, hint=hint)
     return Tenant(
-        namespace=_text(options, "namespace"),
-        source=_text(options, "name"),
+        namespace=checked_namespace(_text(options, "namespace")),
+        source=checked_name(_text(options, "name")),
         sync=_text(options, "name"),
         url=_text(options, "url"),
         branch=_text(options, "branch"),
-        path=_text(options, "path").strip("/"),
-        service_account=_text(options, "service_account"),
+        path=path,
+        service_account=checked_name(_text(options, "service_account")),
         root="",
         policy_digest="",
         policy_path=_text(options, "policy_path"),
@@ -155,7 +178,13 @@ def _text(options: Mapping[str, object], name: str) -> str:
 
 def _content(options: Mapping[str, object], name: str) -> str:
     path = options[name]
-    return path.read_text(encoding="utf-8") if isinstance(path, Path) else ""
+    try:
+        return path.read_text(encoding="utf-8") if isinstance(path, Path) else ""
+    except UnicodeDecodeError:
+        # Without its cause, which holds the bytes of a secret.
+        raise Refused(
+            "the file is no UTF-8", code=ErrorCode.USAGE, subject=str(path), hint="save it as UTF-8"
+        ) from None
 
 
 def _secret(options: Mapping[str, object]) -> dict[str, str]:
@@ -188,20 +217,48 @@ def _credentials(secret: Mapping[str, str]) -> Credentials | None:
 async def _bootstrap(wish: Wish) -> None:
     async with introduced(wish.remote, transport=ChildTransport(), now=SystemClock().wall()) as root:
         _require_expected(wish, root)
-        click.echo("\n".join(map(clean, root.lines())))
-        click.echo("\nEarlier history is not judged: all later trust rests on this commit and this digest.")
-        _confirm(wish, "Is this the root that you trust?")
         tenant = replace(wish.tenant, root=root.commit.id, policy_digest=root.digest)
-        rules = _rules_for(root, path=tenant.path)
-    async with connected(wish.target) as client:
-        mapper = Mapper(client)
-        if wish.install:
-            await _install(client, mapper, wish=wish, objects=product_objects(), manager=PRODUCT_MANAGER)
-            await established(client, mapper)
-        admission = await client.find(f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/configmaps/{ADMISSION}")
-        objects = tuple(tenant_objects(tenant, sync_accounts=sync_accounts_of(admission)))
-        await _install(client, mapper, wish=wish, objects=objects, manager=TENANT_MANAGER)
-    _write_next_steps(tenant, rules)
+        # They are written last; what the server would refuse of them must be known first.
+        parse_git_source(git_source(tenant))
+        parse_sync(sync_document(tenant))
+        cluster = await cluster_of(wish.target)
+        say(*root.lines(), f"cluster        {cluster.host}", f"  namespace    {tenant.namespace}")
+        _warn_of_path(root, path=tenant.path)
+        say("", "Earlier history is not judged: all later trust rests on this commit and this digest.")
+        _confirm(wish, "Is this the root that you trust, and the cluster that you mean?")
+        async with connected(cluster) as client:
+            present = await _present(client, wish)
+            objects = tuple(wanted_objects(tenant, present, given=wish.given))
+            tenant = as_it_will_be(tenant, present, given=wish.given)
+            rules = _rules_for(root, path=tenant.path)
+            mapper = Mapper(client)
+            if wish.install:
+                await _install(client, mapper, wish=wish, objects=product_objects(), manager=PRODUCT_MANAGER)
+                await established(client, mapper)
+            await _install(client, mapper, wish=wish, objects=objects, manager=TENANT_MANAGER)
+    if has_sync(present, given=wish.given):
+        _write_next_steps(tenant, rules)
+    else:
+        say(
+            "",
+            f"GitSource {tenant.namespace}/{tenant.source} is pinned.  It has no Sync of its name; --path makes one.",
+        )
+
+
+async def _present(client: KubeClient, wish: Wish) -> Present:
+    try:
+        return await present_of(client, wish.tenant)
+    except KindNotServed:
+        if not wish.install:
+            raise
+        return Present(EMPTY, EMPTY, EMPTY)
+
+
+def _warn_of_path(root: Introduction, *, path: str) -> None:
+    """No error: the folder may come with a later commit."""
+    with ObjectStore.open(root.store) as store:
+        if path and ((entry := entry_at(store, root.commit.tree, path)) is None or entry.is_file):
+            say(f"warning: this commit has no folder {path}: the Sync would find no documents", err=True)
 
 
 def _require_expected(wish: Wish, root: Introduction) -> None:
@@ -237,11 +294,11 @@ async def _install(
     found = [await _planned(client, mapper, wanted=wanted, manager=manager) for wanted in objects]
     due = [item for item in found if item.is_due]
     for item in due:
-        click.echo("\n".join(map(clean, item.lines())))
+        say(*item.lines())
     if any(item.replaces for item in due):
         _confirm(wish, "Change what is there?")
     for item in due:
-        await put(client, mapper, wanted=item.wanted, manager=manager)
+        await write(client, mapper, item=item, manager=manager)
 
 
 async def _planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, manager: str) -> Planned:

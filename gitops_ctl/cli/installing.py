@@ -1,6 +1,6 @@
 """What bootstrap puts into a cluster for one tenant (gitops.md, section 23.1).
 
-Pure but for `planned`: the objects are values, so that a person sees them before anything is sent.  Nothing gives
+Pure but for `planned` and `write`: the objects are values, so that a person sees them before anything is sent.  Nothing gives
 the ServiceAccount of the Sync any right: what its documents need is printed and granted by whoever may grant it.
 """
 
@@ -10,18 +10,22 @@ from dataclasses import dataclass, field
 
 from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, SYSTEM_NAMESPACE
 from gitops_ctl.cli.comparison import differing
+from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.local.product import MANAGER_ACCOUNT
+from gitops_ctl.local.product import MANAGER_ACCOUNT, put
 from gitops_ctl.sync.diff import Difference, rendered
 
 TENANT_MANAGER = "gitops-ctl-bootstrap"
 """Field manager of a tenant's objects: not that of the product's, because both write to the ConfigMap of the admission policies."""
 
 ADMISSION = "gitops-ctl-admission"
+_ADMISSION_PATH = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/configmaps/{ADMISSION}"
+_ADMISSION_ID = ObjectId("", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION)
 _SYNC_ACCOUNTS = "syncAccounts"
+_TRIES = 10
 _RBAC = "rbac.authorization.k8s.io"
 _APPLY_VERBS = ("get", "create", "patch", "delete")
 _POLICY_VERBS = {
@@ -69,13 +73,8 @@ class Tenant:
         return f"gitops-ctl-{self.source}"
 
 
-def tenant_objects(tenant: Tenant, *, sync_accounts: Iterable[str] = ()) -> Iterator[JsonObject]:
-    """The objects of one tenant, in the order in which they can be applied.
-
-    Args:
-        tenant: what was asked for.
-        sync_accounts: accounts that may write consents already; this tenant's joins them.
-    """
+def tenant_objects(tenant: Tenant) -> Iterator[JsonObject]:
+    """The objects of one tenant, in the order in which they can be applied; `planned` joins its account to those of others."""
     yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": tenant.namespace}}
     yield _object("v1", "ServiceAccount", tenant.namespace, tenant.service_account)
     if tenant.credentials:
@@ -95,10 +94,13 @@ def tenant_objects(tenant: Tenant, *, sync_accounts: Iterable[str] = ()) -> Iter
         roleRef={"apiGroup": _RBAC, "kind": "Role", "name": tenant.role},
         subjects=[{"kind": "ServiceAccount", "name": MANAGER_ACCOUNT, "namespace": SYSTEM_NAMESPACE}],
     )
-    accounts = "\n".join(sorted({*sync_accounts, tenant.account}))
-    yield _object("v1", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION, data={_SYNC_ACCOUNTS: accounts})
+    yield _admission([tenant.account])
     yield git_source(tenant)
     yield sync_document(tenant)
+
+
+def _admission(accounts: Iterable[str]) -> JsonObject:
+    return _object("v1", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION, data={_SYNC_ACCOUNTS: "\n".join(sorted(accounts))})
 
 
 def _tenant_role(tenant: Tenant) -> JsonObject:
@@ -196,8 +198,46 @@ async def planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, man
     before = await client.find(path)
     if before is None:
         return Planned(wanted)
-    after = await client.apply(path, wanted, manager=manager, force=True, dry_run=True)
+    if name == _ADMISSION_ID and manager == TENANT_MANAGER:
+        wanted = _admission({*sync_accounts_of(before), *sync_accounts_of(wanted)})
+    if name.group == GROUP:
+        after = await client.patch_merge(path, wanted, manager=manager, dry_run=True)
+    else:
+        after = await client.apply(path, wanted, manager=manager, force=True, dry_run=True)
     return Planned(wanted, before, differing(before, after))
+
+
+async def write(client: KubeClient, mapper: Mapper, *, item: Planned, manager: str) -> None:
+    """Do what was planned.  A source or Sync that is there is patched: an apply would remove what was given only the first time.
+
+    Raises:
+        GitopsError: the server refuses the object.
+    """
+    if item.id == _ADMISSION_ID and manager == TENANT_MANAGER:
+        await _admit(client, {*sync_accounts_of(item.wanted)} - {*sync_accounts_of(item.before)})
+    elif item.id.group == GROUP and item.before is not None:
+        resource = await mapper.resource(GroupVersionKind.of(item.wanted))
+        await client.patch_merge(resource.path(item.id.namespace, item.id.name), item.wanted, manager=manager)
+    else:
+        await put(client, mapper, wanted=item.wanted, manager=manager)
+
+
+async def _admit(client: KubeClient, accounts: set[str]) -> None:
+    """Add to the list as it is now: it is that of all tenants, and a person was asked since it was read."""
+    for _ in range(_TRIES):
+        live = await client.find(_ADMISSION_PATH)
+        wanted = _admission({*sync_accounts_of(live), *accounts})
+        try:
+            if live is None:
+                await client.create(_ADMISSION_PATH.rpartition("/")[0], wanted, manager=TENANT_MANAGER)
+            else:
+                version = text_at(live, "metadata", "resourceVersion")
+                patch: JsonObject = {"metadata": {"resourceVersion": version}, "data": wanted["data"]}
+                await client.patch_merge(_ADMISSION_PATH, patch, manager=TENANT_MANAGER)
+        except Conflict:
+            continue
+        return
+    raise TransientError("others write to it all the time", subject=str(_ADMISSION_ID), hint="run it again")
 
 
 def sync_accounts_of(admission: JsonObject | None) -> tuple[str, ...]:

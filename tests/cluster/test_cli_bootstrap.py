@@ -122,6 +122,7 @@ async def test_the_first_install_shows_root_digest_and_people_asks_once_and_inst
         f"  {PLATFORM} ({PLATFORM}-role)",
     ]
     assert done.out.count("[y/N]") == 1
+    assert f"cluster        {desk.plane.state.url}" in done.out.partition("[y/N]")[0].splitlines()
     assert "create  CustomResourceDefinition.apiextensions.k8s.io/gitsources.gitops-ctl.dev" in lines
     assert f"create  GitSource.gitops-ctl.dev/{desk.namespace}/main" in lines
 
@@ -210,8 +211,9 @@ async def test_another_root_is_shown_as_a_difference_and_asked_for_again(desk: D
 
 async def test_no_for_the_root_ends_before_anything_is_written(desk: Desk) -> None:
     log = AuditLog(desk.plane.audit)
-    done = await desk.bootstrap(typed="n\n")
+    done = await desk.bootstrap("--path", "nowhere", typed="n\n")
     assert done.code == 130
+    assert "warning: this commit has no folder nowhere" in done.err
     assert log.entries(user_agent="cli") == []
 
 

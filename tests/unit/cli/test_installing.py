@@ -14,7 +14,6 @@ from gitops_ctl.cli.installing import (
     applier_rights,
     git_source,
     required_rules,
-    sync_accounts_of,
     sync_document,
     tenant_objects,
 )
@@ -62,8 +61,8 @@ OPTIONS: dict[str, object] = {
 }
 
 
-def names(tenant: Tenant, **more: tuple[str, ...]) -> list[str]:
-    return [f"{text_at(tree, 'kind')}/{text_at(tree, 'metadata', 'name')}" for tree in tenant_objects(tenant, **more)]
+def names(tenant: Tenant) -> list[str]:
+    return [f"{text_at(tree, 'kind')}/{text_at(tree, 'metadata', 'name')}" for tree in tenant_objects(tenant)]
 
 
 def one(kind: str, tenant: Tenant = TENANT) -> JsonObject:
@@ -119,17 +118,6 @@ def test_source_and_sync_are_what_our_kinds_allow() -> None:
     assert source.spec.credentials_secret_ref is not None
     assert source.spec.credentials_secret_ref.name == "lab-git"
     assert parse_sync(sync_document(TENANT)).spec.service_account_name == "applier"
-
-
-def test_accounts_that_may_write_consents_already_stay() -> None:
-    before = ("system:serviceaccount:z:z", "system:serviceaccount:team-network:applier")
-    admission = next(
-        tree
-        for tree in tenant_objects(TENANT, sync_accounts=before)
-        if text_at(tree, "metadata", "name") == "gitops-ctl-admission"
-    )
-    assert sync_accounts_of(admission) == tuple(sorted(before))
-    assert sync_accounts_of(None) == ()
 
 
 def test_the_least_rights_name_each_resource_once() -> None:
@@ -208,6 +196,11 @@ def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:
         ({"yes": True}, "--yes needs --expect-commit and --expect-digest"),
         ({"yes": True, "expect_commit": "a"}, "--yes needs --expect-commit and --expect-digest"),
         ({"url": "file:///srv/lab.git"}, "a file:// address is for one machine only"),
+        ({"name": "My_Repo"}, "'My_Repo' is no name of an object"),
+        ({"service_account": "a/b"}, "'a/b' is no name of an object"),
+        ({"namespace": "a.b"}, "'a.b' is no name of a namespace"),
+        ({"namespace": ""}, "no namespace is named"),
+        ({"path": "./site"}, "is no path of a folder"),
         ({"username": "a"}, "--username and --password-file belong together"),
         ({"password_file": Path("/dev/null")}, "--username and --password-file belong together"),
         (
@@ -219,6 +212,12 @@ def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:
 def test_options_that_do_not_fit_together_are_refused(options: dict[str, object], said: str) -> None:
     with pytest.raises(Refused, match=said):
         _wish({**OPTIONS, **options})
+
+
+def test_a_file_that_is_no_utf_8_is_a_mistake_of_usage(tmp_path: Path) -> None:
+    (tmp_path / "password").write_text("hidden", encoding="utf-16")
+    with pytest.raises(Refused, match="the file is no UTF-8"):
+        _wish({**OPTIONS, "username": "controller", "password_file": tmp_path / "password"})
 
 
 def test_the_sync_is_printed_as_it_would_be_committed() -> None:
