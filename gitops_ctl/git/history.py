@@ -36,10 +36,13 @@ def first_parent_line(store: ObjectStore, tip: str, *, stop: str) -> tuple[str, 
     current = tip
     while current != stop:
         line.append(current)
-        parents = store.links(current).parents
-        if not parents:
+        links = _links_or_none(store, current)
+        # The copy may end below `stop`: a line that gets there has passed it by.
+        if links is None and not (store.contains(stop) and is_ancestor(store, current, stop)):
+            raise _unavailable(current)
+        if links is None or not links.parents:
             raise _not_on_line(store, tip, stop)
-        current = parents[0]
+        current = links.parents[0]
     line.reverse()
     return tuple(line)
 
@@ -48,7 +51,7 @@ def is_ancestor(store: ObjectStore, old: str, new: str) -> bool:
     """Whether `old` is `new` or one of its ancestors.
 
     Raises:
-        NotFound: HISTORY_UNAVAILABLE, `old` was not met and a part of the history is missing.
+        NotFound: HISTORY_UNAVAILABLE, `old` was not met and may lie behind a commit that is missing.
     """
     missing: str | None = None
     seen = {new}
@@ -67,7 +70,10 @@ def is_ancestor(store: ObjectStore, old: str, new: str) -> bool:
                 # Newest first: a rewind guard asks about a commit close to the tip.
                 heapq.heappush(waiting, (-_time(store, parent), parent))
     if missing is not None:
-        raise _unavailable(missing)
+        if not store.contains(old):
+            raise _unavailable(missing)
+        # It ends only if all that is missing lies below `old` as well.
+        _Painter(store).paint((new,), (old,))
     return False
 
 
@@ -195,7 +201,7 @@ class _Painter:
 
 def _is_below(store: ObjectStore, old: str, others: Sequence[str]) -> bool:
     """Whether the walk from all of them meets at `old`; needs no more history than the walk itself."""
-    return _Painter(store).paint((old,), tuple(others)).get(old, 0) & _BOTH == _BOTH
+    return bool(others) and _Painter(store).paint((old,), tuple(others)).get(old, 0) & _BOTH == _BOTH
 
 
 def _parents_first(store: ObjectStore, tip: str, wanted: set[str]) -> tuple[str, ...]:

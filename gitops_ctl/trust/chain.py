@@ -176,18 +176,13 @@ class _Range:
         return not inside or not self._reaches(self._accepted, self._request.tip)
 
     def _reaches(self, old: str, new: str) -> bool:
-        if not self._store.contains(old) or not self._store.contains(new):
-            return False
-        try:
-            return is_ancestor(self._store, old, new)
-        except NotFound:  # a copy that ends below the root still shows where the two have parted
-            return old not in commits_between(self._store, new, old)
+        return self._store.contains(old) and self._store.contains(new) and is_ancestor(self._store, old, new)
 
     def _require_descent(self) -> None:
         accepted, tip = self._accepted, self._request.tip
         assert accepted is not None
         try:
-            self._ahead = first_parent_line(self._store, tip, stop=accepted)
+            self._ahead = self._line_from(accepted)
         except Refused as error:
             if error.code is not ErrorCode.HISTORY_REWRITTEN:
                 raise
@@ -200,12 +195,23 @@ class _Range:
                 hint=self._rewind_hint(),
             ) from error
 
+    def _line_from(self, accepted: str) -> tuple[str, ...]:
+        tip, root = self._request.tip, self._request.root.commit
+        try:
+            return first_parent_line(self._store, tip, stop=accepted)
+        except NotFound as error:
+            if self._store.contains(accepted):
+                raise
+            # A fresh copy of a rewritten branch never gets L.  It lay above the root, and the line is whole down to there.
+            first_parent_line(self._store, tip, stop=root)
+            raise Refused(f"{tip} does not descend from {accepted}", code=ErrorCode.HISTORY_REWRITTEN) from error
+
     def _require_sound_end(self, tip: str) -> None:
         """A commit whose odd headers hide its parents is malformed; the history was not rewritten then."""
         commit = tip
-        while parents := self._store.links(commit).parents:
+        while self._store.contains(commit) and (parents := self._store.links(commit).parents):
             commit = parents[0]
-        if not is_ancestor(self._store, commit, self._request.root.commit):
+        if self._store.contains(commit) and not is_ancestor(self._store, commit, self._request.root.commit):
             self._store.commit(commit)
 
     def _rewind_hint(self) -> str:

@@ -119,7 +119,7 @@ class Lines:
     def _descends(self, commit: str) -> bool:
         """Whether the commit is the root or above it.
 
-        Below the root the local copy may end, so a missing commit is no answer yet: the other direction is asked then.
+        Below the root the local copy may end, even before this commit: the other direction is asked then.
         """
         if commit in self.trunk:
             return True

@@ -1,6 +1,8 @@
 """Walks through commits: the line, the range, ancestors, merge bases, and the edge of a shallow copy."""
 
 import random
+from contextlib import suppress
+from types import SimpleNamespace
 
 import pytest
 
@@ -170,3 +172,52 @@ def test_wrong_committer_times_never_take_a_commit_out_of_the_range(repo, open_s
         found = set(commits_between(store, one, other))
         everything = set(repo.git("rev-list", other).split())
         assert everything - set(repo.git("rev-list", one).split()) <= found <= everything
+
+
+class Cut:
+    """Commits by number, of which a copy has some."""
+
+    def __init__(self, parents: dict[str, tuple[str, ...]], *, times: dict[str, int], held: set[str]) -> None:
+        self._links = {one: SimpleNamespace(parents=parents[one], time=times[one]) for one in held}
+
+    def contains(self, commit: str) -> bool:
+        return commit in self._links
+
+    def links(self, commit: str) -> SimpleNamespace:
+        if commit not in self._links:
+            raise NotFound(commit, code=ErrorCode.HISTORY_UNAVAILABLE)
+        return self._links[commit]
+
+
+def answer(question, store, *commits):
+    try:
+        return question(store, *commits)
+    except Refused as error:
+        return error.code
+
+
+@pytest.mark.parametrize("question", [is_ancestor, lambda store, old, new: first_parent_line(store, new, stop=old)])
+def test_a_copy_with_gaps_gives_the_answer_of_the_whole_history_or_none(question):
+    dice, told_in_spite_of_gaps = random.Random(1), 0
+    for _ in range(300):
+        names = [str(number) for number in range(12)]
+        parents = {
+            name: tuple(dice.sample(names[:at][-4:], min(at, dice.choice((1, 1, 2))))) for at, name in enumerate(names)
+        }
+        times = {name: at + dice.randint(-3, 3) for at, name in enumerate(names)}
+        whole = Cut(parents, times=times, held=set(names))
+        part = Cut(parents, times=times, held=set(names[dice.randint(1, 4) :]) - {dice.choice(names)})
+        for _ in range(10):
+            old, new = dice.sample(names, 2)
+            with suppress(NotFound):
+                found = answer(question, part, old, new)
+                assert found == answer(question, whole, old, new)
+                told_in_spite_of_gaps += found in (False, ErrorCode.HISTORY_REWRITTEN)
+    assert told_in_spite_of_gaps > 300
+
+
+def test_one_merge_base_needs_nothing_of_what_lies_below_it(graph, repo):
+    graph.commit("h", "g")
+    graph.commit("i", "g")
+    with without(repo, graph.ids["a"], graph.ids["f"]) as store:
+        assert graph.names(merge_bases(store, graph.ids["h"], graph.ids["i"])) == ["g"]
