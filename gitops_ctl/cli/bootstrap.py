@@ -320,21 +320,16 @@ def _rules_for(root: Introduction, *, path: str) -> tuple[JsonObject, ...]:
 def _write_next_steps(tenant: Tenant, rules: tuple[JsonObject, ...]) -> None:
     rights = applier_rights(tenant.namespace, tenant.service_account, rules=rules)
     sync = yaml.safe_dump(sync_document(tenant), sort_keys=False)
-    click.echo(f"\nGitSource and Sync {tenant.namespace}/{tenant.source} are there.  What is left to you:")
     give = f"gitops-ctl rights {tenant.sync} -n {tenant.namespace} | kubectl apply -f -"
-    click.echo(f"\n1. {tenant.account} needs at least these rights.  Once the Sync shows its objects as held,")
-    click.echo(f"   `{give}` gives them:\n")
-    click.echo(_indented(yaml.safe_dump_all(rights, sort_keys=False)))
+    say("", f"GitSource and Sync {tenant.namespace}/{tenant.source} are there.  What is left to you:", "")
+    say(f"1. {tenant.account} needs at least these rights.  Once the Sync shows its objects as held,")
+    say(f"   `{give}` gives them:", "", *_indented(yaml.safe_dump_all(rights, sort_keys=False)), "")
     if any(RBAC_GROUP in list_at(rule, "apiGroups") for rule in rules):
-        click.echo(
-            "   It applies roles: it must hold every right that they give, or have the verbs bind and escalate.\n"
-        )
-    click.echo(
-        f"2. The Sync belongs into Git, below {tenant.path or 'the root'}, so that its consents come from there:\n"
-    )
-    click.echo(_indented(sync))
-    click.echo(f"3. `gitops-ctl status -n {tenant.namespace} --watch` shows how it goes.")
+        say("   It applies roles: it must hold every right that they give, or have the verbs bind and escalate.", "")
+    say(f"2. The Sync belongs into Git, below {tenant.path or 'the root'}, so that its consents come from there:")
+    say("", *_indented(sync), "")
+    say(f"3. `gitops-ctl status -n {tenant.namespace} --watch` shows how it goes.")
 
 
-def _indented(text: str) -> str:
-    return "".join(f"   {line}\n" for line in text.splitlines())
+def _indented(text: str) -> list[str]:
+    return [f"   {line}" for line in text.splitlines()]

@@ -13,7 +13,7 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.cli.checkoutfiles import files_below, require_checkout
-from gitops_ctl.cli.output import Format, Result, Table, clean, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.preparing import (
     CHANGED,
     SAME,
@@ -94,7 +94,7 @@ def kube_proxy(mode: Mode, *, cluster: str) -> int:
     edits = (*_field_edits(place, mode), *annotation_edits(place, name=ANNOTATION_CONFIRM_SWITCH, value=mode))
     shown = place.file.relative_to(root)
     if not edits:
-        click.echo(clean(f"nothing to do: {place.id} in {shown} names {mode} in the field and in the consent already"))
+        say(f"nothing to do: {place.id} in {shown} names {mode} in the field and in the consent already")
         return SAME
     try:
         fresh = splice(place.text, edits)
@@ -181,11 +181,11 @@ def _differences(files: dict[str, bytes], plan: ValuesPlan) -> Iterator[str]:
 
 
 def _say(plan: ValuesPlan, diff: list[str]) -> None:
-    click.echo(f"shape {plan.shape}: {clean(plan.why)}")
+    say(f"shape {plan.shape}: {plan.why}")
     for warning in plan.warnings:
-        click.echo(f"note: {clean(warning)}")
+        say(f"note: {warning}")
     if not diff:
-        click.echo("nothing to change: the values are there already")
+        say("nothing to change: the values are there already")
     show_lines(diff)
 
 

@@ -19,4 +19,4 @@ def completion(shell: str) -> None:
 
     found = get_completion_class(shell)
     assert found is not None
-    click.echo(found(cli, {}, PROGRAM, "_GITOPS_CTL_COMPLETE").source())
+    click.echo(found(cli, {}, PROGRAM, "_GITOPS_CTL_COMPLETE").source())  # noqa: TID251

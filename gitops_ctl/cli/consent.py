@@ -18,6 +18,7 @@ from gitops_ctl.api.names import (
 )
 from gitops_ctl.api.trust_policy import ConsentVerb, parse_consent
 from gitops_ctl.cli.checkoutfiles import repository_path
+from gitops_ctl.cli.output import say
 from gitops_ctl.cli.preparing import (
     CHANGED,
     SAME,
@@ -178,7 +179,7 @@ def agree(root: Path, *, verb: str, path: str, blob: str, days: int) -> int:
     target = _place(root / CONSENT_FOLDER, verb=verb, path=path, blob=blob)
     before = plain_file(target) if target.exists() else b""
     if before and _is_same(before, verb=verb, path=path, blob=blob):
-        click.echo(f"nothing to do: {_shown(target)} agrees to it until {_until(before)}")
+        say(f"nothing to do: {_shown(target)} agrees to it until {_until(before)}")
         return SAME
     until = to_rfc3339(SystemClock().wall() + timedelta(days=days))
     tree: JsonObject = {

@@ -12,6 +12,7 @@ import click
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.kinds import Named, parse_named
+from gitops_ctl.cli.output import say
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Conflict, TransientError
@@ -60,9 +61,9 @@ def reconcile(
 async def _set_suspend(target: Target, *, named: Named, value: bool) -> None:
     async with connected(target) as client:
         tree = await set_suspend(client, named=named, value=value)
-    click.echo(f"{named} {'suspended' if value else 'resumed'}")
+    say(f"{named} {'suspended' if value else 'resumed'}")
     if text_at(tree, "metadata", "annotations", ANNOTATION_OWNER_ID):
-        click.echo(
+        say(
             "note: this object comes from Git; where its document sets spec.suspend, that value wins at the next pass of the"
             " Sync that applies it"
         )
@@ -94,7 +95,7 @@ async def set_suspend(client: "KubeClient", *, named: Named, value: bool) -> Jso
 
 def _say_if_suspended(tree: JsonObject, named: Named) -> None:
     if bool_at(tree, "spec", "suspend"):
-        click.echo(f"note: {named} is suspended, so nothing was fetched or applied; `gitops-ctl resume` lets it go on")
+        say(f"note: {named} is suspended, so nothing was fetched or applied; `gitops-ctl resume` lets it go on")
 
 
 async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> None:
@@ -102,13 +103,13 @@ async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     async with connected(target) as client:
         await client.patch_merge(named.path, body, manager=_MANAGER)
-        click.echo(f"{named} requested")
+        say(f"{named} requested")
         deadline_s = clock.boot_s() + limit_s
         while limit_s and clock.boot_s() < deadline_s:
             tree = await client.get(named.path)
             status = object_at(tree, "status")
             if text_at(status, "lastHandledReconcileAt") == token:
-                click.echo(f"{named} answered")
+                say(f"{named} answered")
                 _say_if_suspended(tree, named)
                 return
             await clock.sleep(_POLL_S)

@@ -12,19 +12,20 @@ import gitops_ctl.cli.rollout.rules
 import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
+from gitops_ctl.cli.clusteruid import cluster_uid_of
 from gitops_ctl.cli.compare import Question, checkout_revision, compare
 from gitops_ctl.cli.comparison import Action, Comparison, Finding, Item, in_turn, with_declared_spec
 from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
 from gitops_ctl.cli.history import open_checkout
-from gitops_ctl.cli.kinds import INVENTORY, SYNC
+from gitops_ctl.cli.kinds import SYNC
 from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.topology.findings import live_findings
 from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.documents.collection import DocumentSet
 from gitops_ctl.documents.index import DocumentCache, load_directory, load_set
 from gitops_ctl.documents.worktree import repository_root
@@ -91,7 +92,7 @@ def diff(  # noqa: PLR0913  each is an option
         say(*detail_lines(found))
         if not as_sync and lacks_rights(found):
             account = "ask as the Sync's ServiceAccount with --as-sync, if you may impersonate it"
-            click.echo(f"hint: you lack rights that the Sync may have: {account}", err=True)
+            say(f"hint: you lack rights that the Sync may have: {account}", err=True)
     return found.exit_code
 
 
@@ -114,7 +115,7 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
     trees = (await client.list_all(SYNC.path(wish.target.namespace))).items
     syncs = _readable(trees)
     sync = _chosen(syncs, wish)
-    cluster_uid = await _cluster_uid(client, syncs)
+    cluster_uid = await cluster_uid_of(client, syncs=syncs)
     revision = checkout_revision(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name))
     revisions = AcceptedRevisions()
     revisions.publish(revision)
@@ -139,18 +140,6 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
             sync, listing = _chosen(declared, wish), listing_of(syncs=lambda: declared)
             answer = in_turn(answer, await compare(replace(question, sync=sync, listing=listing)))
     return replace(answer, findings=await _findings(client, wish, sync, listing.documents_of(sync, revision=revision)))
-
-
-async def _cluster_uid(client: KubeClient, syncs: Sequence[Sync]) -> str:
-    """Whoever has rights in one namespace only finds it in the owner id of an inventory there."""
-    try:
-        return text_at(await client.get("/api/v1/namespaces/kube-system"), "metadata", "uid")
-    except Forbidden:
-        for sync in syncs:
-            shard = await client.find(INVENTORY.path(sync.metadata.namespace, f"{sync.metadata.name}-0")) or EMPTY
-            if text_at(shard, "spec", "owner", "uid") == sync.metadata.uid:
-                return text_at(shard, "spec", "owner", "id").partition("/")[0]
-        raise
 
 
 async def _as_declared(question: Question, sync: Sync, *, trees: Sequence[JsonObject]) -> Sync:

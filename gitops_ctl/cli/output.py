@@ -175,7 +175,7 @@ def clean(text: str) -> str:
 def say(*lines: str, err: bool = False) -> None:
     """Write lines for people; whatever foreign text is in one, it stays one line and moves no cursor."""
     for line in lines:
-        click.echo(clean(line), err=err)
+        click.echo(clean(line), err=err)  # noqa: TID251
 
 
 def error_text(error: GitopsError, *, coloured: bool = False) -> str:

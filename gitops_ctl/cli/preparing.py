@@ -17,7 +17,7 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.cli.output import clean
+from gitops_ctl.cli.output import clean, say
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -151,7 +151,7 @@ def carry_out(place: Place, edits: Sequence[Edit], *, meaning: str, known: str) 
         SpliceRefused: the text cannot be edited in place; nothing was written.
     """
     if not edits:
-        click.echo(f"nothing to do: {clean(known)}")
+        say(f"nothing to do: {known}")
         return SAME
     changed = splice(place.text, edits)
     replace_file(place.file, changed, before=place.text)
@@ -205,7 +205,7 @@ def difference(file: str, *, before: bytes, after: bytes) -> Iterator[str]:
 def show_lines(lines: Iterable[str]) -> None:
     """Lines of files, without what could steer a terminal."""
     for line in lines:
-        click.echo("\t".join(map(clean, line.removesuffix("\r").split("\t"))))
+        click.echo("\t".join(map(clean, line.removesuffix("\r").split("\t"))))  # noqa: TID251
 
 
 def show_change(file: Path, *, before: bytes, after: bytes) -> None:

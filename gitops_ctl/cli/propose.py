@@ -46,7 +46,7 @@ async def _reopen(target: Target, *, name: str, limit_s: float, clock: Clock) ->
     named = f"Proposal/{target.namespace}/{name}"
     async with connected(target) as client:
         await client.patch_merge(path, body, manager=_MANAGER)
-        click.echo(f"{named} is asked for again")
+        say(f"{named} is asked for again")
         deadline_s = clock.boot_s() + limit_s
         while limit_s and clock.boot_s() < deadline_s:
             status = object_at(await client.get(path), "status")

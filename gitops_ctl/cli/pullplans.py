@@ -5,7 +5,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.cli.pulltopology import topology_plans
-from gitops_ctl.cli.rollout.forecast import forecast_text
+from gitops_ctl.cli.rollout.forecast import forecast_lines
 from gitops_ctl.cli.rollout.plan_command import foreseen
 from gitops_ctl.cli.rollout.world import world_of_documents
 from gitops_ctl.core.conditions import listed
@@ -33,7 +33,7 @@ def rollout_foreseen(rollout: JsonObject, documents: tuple[JsonObject, ...], now
     namespace = text_at(rollout, "metadata", "namespace")
     found = foreseen(rollout, world_of_documents(documents, namespace=namespace), now=now)
     inside = tuple(one for one in found.forecast.devices if one.place is not Place.OUT)
-    lines = forecast_text(found.rollout, found.forecast).splitlines()
+    lines = list(forecast_lines(found.rollout, found.forecast))
     return Foreseen(
         devices=tuple(ObjectId(GROUP, DEVICE_KIND, namespace, one.name) for one in inside),
         lines=(*(line.strip() for line in lines if line.strip()), *_waves(inside)),

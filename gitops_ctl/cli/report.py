@@ -73,7 +73,7 @@ def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, n
         file.write_text(page, encoding="utf-8")
     except OSError as error:
         raise Refused(f"cannot be written: {error.strerror}", code=ErrorCode.USAGE, subject=str(file)) from error
-    click.echo(f"written to {file}", err=True)
+    say(f"written to {file}", err=True)
 
 
 async def _state(target: Target) -> JsonObject:

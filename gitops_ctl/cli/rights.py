@@ -8,13 +8,15 @@ import yaml
 
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
+from gitops_ctl.cli.clusteruid import cluster_uid_of
 from gitops_ctl.cli.connection import Target, checked_name, cluster_options, connected, require_namespace, run_async
 from gitops_ctl.cli.installing import applier_rights, required_rules
 from gitops_ctl.cli.kinds import SYNC
+from gitops_ctl.cli.output import say
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.mapper import Mapper, Resource
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.inventory import recorded_of
@@ -32,7 +34,7 @@ def rights(*, name: str, kubeconfig: Path | None, context: str | None, namespace
     """
     require_namespace(namespace)
     found = run_async(_rights(Target(kubeconfig, context, namespace), name=checked_name(name)))
-    click.echo(yaml.safe_dump_all(found, sort_keys=False), nl=False)
+    say(*yaml.safe_dump_all(found, sort_keys=False).splitlines())
 
 
 async def _rights(target: Target, *, name: str) -> tuple[JsonObject, ...]:
@@ -46,8 +48,7 @@ async def _rights(target: Target, *, name: str) -> tuple[JsonObject, ...]:
                 subject=subject,
                 hint="its kubeconfig names a user of that cluster: grant the rights there",
             )
-        system = await client.get("/api/v1/namespaces/kube-system")
-        recorded = await _recorded_for_account(client, sync, cluster=text_at(system, "metadata", "uid"))
+        recorded = await _recorded_for_account(client, sync, cluster=await cluster_uid_of(client, syncs=[sync]))
         served = await _served(client, {item.group_kind for item in recorded}, subject=subject)
     rules = required_rules((resource.gvk, resource.plural) for resource in served)
     return applier_rights(target.namespace, sync.spec.service_account_name, rules=rules)
@@ -67,5 +68,5 @@ async def _served(client: KubeClient, kinds: Iterable[GroupKind], *, subject: st
     known = (await Mapper(client).all()).preferred
     unknown = sorted(str(kind) for kind in kinds if kind not in known)
     for kind in unknown:
-        click.echo(f"{subject}: the cluster does not serve {kind}: no right for it is printed", err=True)
+        say(f"{subject}: the cluster does not serve {kind}: no right for it is printed", err=True)
     return [known[kind] for kind in kinds if kind in known]

@@ -11,7 +11,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkoutfiles import repository_path
 from gitops_ctl.cli.firstpolicy import NamedKey, first_policy, key_from_git, read_key
 from gitops_ctl.cli.history import open_checkout, top_of
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.trusttest import test
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -69,8 +69,8 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
     except OSError as error:
         hint = "name another place with -C or --policy-path"
         raise Refused(f"{target} cannot be written: {error.strerror}", code=ErrorCode.USAGE, hint=hint) from error
-    click.echo(f"wrote {target} with {', '.join(policy.people)}")
-    click.echo("commit it, signed; then pin that commit and the digest that `gitops-ctl trust show` prints")
+    say(f"wrote {target} with {', '.join(policy.people)}")
+    say("commit it, signed; then pin that commit and the digest that `gitops-ctl trust show` prints")
 
 
 @trust.command()
@@ -84,13 +84,16 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Format
         commit = checkout.commit(revision or "HEAD")
         policy = load_policy(checkout.policy_at(commit, policy_path), path=policy_path)
     if output in (Format.TABLE, Format.WIDE):
-        click.echo(
-            f"root commit:    {commit}\npolicy digest:  {policy.digest}\nkey set digest: {policy.key_set_digest}\n"
+        say(
+            f"root commit:    {commit}",
+            f"policy digest:  {policy.digest}",
+            f"key set digest: {policy.key_set_digest}",
+            "",
         )
     why = lockout(policy, now=SystemClock().wall())
     write_result(_shown(policy, commit=commit, lockout=why), form=output)
     if why:
-        click.echo(f"warning: nobody could change the policy any more: {why}; {HINT}", err=True)
+        say(f"warning: nobody could change the policy any more: {why}; {HINT}", err=True)
 
 
 trust.add_command(test)

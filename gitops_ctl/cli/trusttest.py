@@ -13,7 +13,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.trust_policy import RuleVerb
 from gitops_ctl.cli.checkoutfiles import repository_path
 from gitops_ctl.cli.history import RangeText, open_checkout, top_of
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -152,7 +152,7 @@ def _replay(policy: TrustPolicy, history: str, *, policy_path: str, directory: P
         ],
     }
     if output in (Format.TABLE, Format.WIDE):
-        click.echo(f"{len(compared)} commits, {len(different)} of them would be judged differently", err=True)
+        say(f"{len(compared)} commits, {len(different)} of them would be judged differently", err=True)
     names = tuple(each.now.commit for each in different)
     write_result(Result("TrustReplay", data, Table(COLUMNS, rows), names), form=output)
     return EXIT_DIFFERENT if different else 0

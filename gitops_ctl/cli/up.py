@@ -95,8 +95,10 @@ def up(  # noqa: PLR0913 - each is an option
         first = "gitops-ctl bootstrap URL -n NAMESPACE --no-install" if state.manager else f"{kubectl} get namespaces"
         if state.forge:
             accounts = GiteaFolder(SystemFolder(directory.absolute()).forge)
-            click.echo(f"\nforge: {state.forge}\n  tokens and passwords: {accounts.accounts}\n  CA: {accounts.ca_file}")
-        click.echo(f"\nnext:\n  export KUBECONFIG={state.kubeconfig}\n  {first}\n  gitops-ctl down")
+            say(
+                "", f"forge: {state.forge}", f"  tokens and passwords: {accounts.accounts}", f"  CA: {accounts.ca_file}"
+            )
+        say("", "next:", f"  export KUBECONFIG={state.kubeconfig}", f"  {first}", "  gitops-ctl down")
 
 
 @click.command()
@@ -106,7 +108,7 @@ def down(purge: bool, directory: Path) -> None:
     """Stop the local system.  Its data is kept for the next `up`, unless --purge is given."""
     folder = SystemFolder(directory.absolute())
     was_up = asyncio.run(take_down(folder, purge=purge))
-    click.echo("stopped" if was_up else "nothing was up", err=True)
+    say("stopped" if was_up else "nothing was up", err=True)
     if purge and (left := folder.names()):
         say(f"left in {folder.path}, since `up` did not make it: {listed(left)}", err=True)
 

@@ -13,7 +13,7 @@ import click
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.defaultgroup import DefaultGroup
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.git.store import ObjectStore
@@ -62,9 +62,9 @@ def commits(
         times = _commit_times(checkout) if commit_time else None
         reports = _reports(checkout.store, request=request, first_seen=times)
     if not reports:
-        click.echo(_nothing(request), err=True)
+        say(_nothing(request), err=True)
     elif request.accepted is None and root is None and output in (Format.TABLE, Format.WIDE):
-        click.echo(f"judged from {request.root.commit}, the first commit with a trust policy", err=True)
+        say(f"judged from {request.root.commit}, the first commit with a trust policy", err=True)
     write_result(_result(reports, base=request.accepted or request.root.commit, tip=request.tip), form=output)
     return EXIT_REFUSED if any(report.refused for report in reports) else 0
 

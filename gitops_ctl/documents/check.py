@@ -4,7 +4,7 @@ The loader has done the first step.  What concerns one document is in `check_doc
 the schemas and the policies are the same; what lies between documents is in `check_between`.  gitops.md, section 5.1.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Protocol
 
@@ -43,8 +43,10 @@ class Checker:
     catalog: SchemaCatalog
     policies: PolicyJudge | None = None
 
-    def check(self, document: Document, *, before: JsonObject | None = None) -> list[Problem]:
-        """Everything that is wrong in one document; `before` is its accepted version."""
+    def check(
+        self, document: Document, *, before: JsonObject | None = None, namespaces: Sequence[str] = ()
+    ) -> list[Problem]:
+        """Everything that is wrong in one document; `before` is its accepted version, `namespaces` where Syncs would put it."""
         document = _with_names(document, before=before)
         found = self.catalog.check(document)
         if not any(problem.is_error for problem in found):
@@ -55,12 +57,15 @@ class Checker:
             # It refuses no commit: what is missing may come in another one.
             found.append(document.problem(replace(hold, severity="warning")))
         if self.policies is not None and document.id.group_kind not in GIT_ONLY_KINDS:
-            gvk, catalog = document.gvk, self.catalog
-            subject = Subject(
-                document.tree, before, gvk.group, gvk.version, catalog.plural_of(gvk), catalog.is_namespaced(gvk)
-            )
-            found.extend(document.problem(flaw) for flaw in self.policies.flaws(subject))
+            subjects = self._subjects(document, before=before, namespaces=namespaces)
+            flaws = dict.fromkeys(flaw for subject in subjects for flaw in self.policies.flaws(subject))
+            found.extend(map(document.problem, flaws))
         return found
+
+    def _subjects(self, document: Document, *, before: JsonObject | None, namespaces: Sequence[str]) -> list[Subject]:
+        gvk, is_namespaced = document.gvk, self.catalog.is_namespaced(document.gvk)
+        subject = Subject(document.tree, before, gvk.group, gvk.version, self.catalog.plural_of(gvk), is_namespaced)
+        return [subject.placed(one) for one in namespaces] if namespaces and is_namespaced is not False else [subject]
 
 
 def _with_names(document: Document, *, before: JsonObject | None) -> Document:

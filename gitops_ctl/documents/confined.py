@@ -50,8 +50,8 @@ class Confined:
 
     def _start(self) -> Connection:
         ours, theirs = Pipe()
-        # Isolated, and not by multiprocessing, whose children import from the current folder: that may be anybody's checkout.
-        argv = (sys.executable, "-I", "-m", __name__, str(theirs.fileno()))
+        # Neither without -P nor by multiprocessing: such children import from the current folder, which may be anybody's checkout.
+        argv = (sys.executable, "-P", "-m", __name__, str(theirs.fileno()))
         with theirs:
             process = subprocess.Popen(argv, stdin=subprocess.DEVNULL, pass_fds=(theirs.fileno(),))
         # Also when nobody closes this.

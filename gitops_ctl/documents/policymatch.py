@@ -1,6 +1,6 @@
 """Which objects an admission policy or its binding is about, as the API server matches them (`MatchResources`)."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.core.jsonvalue import JsonObject, list_at, object_at, objects_at, text_at
@@ -30,6 +30,14 @@ class Subject:
     @property
     def operation(self) -> str:
         return "CREATE" if self.before is None else "UPDATE"
+
+    def placed(self, namespace: str) -> "Subject":
+        """As the server gets it from a Sync with this target namespace."""
+
+        def within(tree: JsonObject) -> JsonObject:
+            return {**tree, "metadata": {**object_at(tree, "metadata"), "namespace": namespace}}
+
+        return replace(self, tree=within(self.tree), before=None if self.before is None else within(self.before))
 
     def request(self) -> JsonObject:
         """The part of the admission request that is known without a server."""

@@ -8,7 +8,7 @@ import hashlib
 import json
 import os
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
@@ -128,13 +128,20 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
     problems = [*files.problems, *(problem for report in shown for problem in report.problems)]
     problems = _with_between(request, shown, hidden, problems, files.units)
     return CheckReport(
-        problems=in_reading_order(in_charts(problems)),
+        problems=in_reading_order(_with_reader(one, files.units) for one in in_charts(problems)),
         files=len(shown),
         documents=sum(report.documents for report in shown),
         checked=len(missing),
         hidden=tuple(file.path for file in files.hidden),
         server_only=_server_only(request),
     )
+
+
+def _with_reader(problem: Problem, units: Units) -> Problem:
+    """Of a file that is ignored from above: whoever reads the finding believes that nobody reads the file."""
+    if (folder := units.apart.get(problem.file)) is None:
+        return problem
+    return replace(problem, hint=f"{problem.advice}; a Sync has the path {folder}, and sees only ignore files in there")
 
 
 def _find(request: CheckRequest, stored: StoredRun) -> _Files:

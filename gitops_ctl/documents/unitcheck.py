@@ -35,8 +35,9 @@ class UnitChecker:
         """Everything that is wrong in one document; `before` is its accepted version."""
         holders = self._units.holders(document.file)
         checker = self._checker(holders[0] if holders else "")
-        found = checker.check(document, before=before)
-        is_placed = document.id.namespace or not holders or any(self._units.syncs[folder] for folder in holders)
+        namespaces = [] if document.id.namespace else self._units.namespaces(document.file)
+        found = checker.check(document, before=before, namespaces=namespaces)
+        is_placed = document.id.namespace or not holders or namespaces
         if not is_placed and checker.catalog.is_namespaced(document.gvk):
             message = "the document names no namespace, and spec.targetNamespace of its Sync is not set"
             # A Sync without a path may just as well read another repository.

@@ -27,10 +27,10 @@ _OTHER_FOLDER: Final = "keep one of the two; if different Syncs read these folde
 
 
 class SyncPath(NamedTuple):
-    """The folder of one Sync, empty for the root, and whether it has a namespace for documents that name none."""
+    """The folder of one Sync, empty for the root, and its namespace for documents that name none, if it has one."""
 
     folder: str
-    has_namespace: bool
+    namespace: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,11 +38,11 @@ class Units:
     """The Syncs of a repository.
 
     Attributes:
-        syncs: their folders; true where one of them has a target namespace.
+        syncs: their folders, each with the target namespaces that they have.
         apart: the folder of each file that is ignored from further above, and that its Sync reads all the same.
     """
 
-    syncs: Mapping[str, bool] = field(default_factory=dict)
+    syncs: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     apart: Mapping[str, str] = field(default_factory=dict)
 
     def holders(self, file: str) -> list[str]:
@@ -56,6 +56,10 @@ class Units:
         """The outermost of them; empty for the root, and for what lies in none."""
         return next(iter(self.holders(file)), "")
 
+    def namespaces(self, file: str) -> list[str]:
+        """Where the Syncs that read the file put a document that names no namespace."""
+        return sorted({namespace for folder in self.holders(file) for namespace in self.syncs[folder]})
+
     def joined(self, before: "Units") -> "Units":
         """With the folders that only an earlier revision has."""
         return Units({**before.syncs, **self.syncs}, {**before.apart, **self.apart})
@@ -64,7 +68,7 @@ class Units:
 def sync_paths(documents: Iterable["Document"]) -> tuple[SyncPath, ...]:
     """Of the Syncs among the documents."""
     return tuple(
-        SyncPath(text_at(one.tree, "spec", "path"), bool(text_at(one.tree, "spec", "targetNamespace")))
+        SyncPath(text_at(one.tree, "spec", "path"), text_at(one.tree, "spec", "targetNamespace"))
         for one in documents
         if one.id.group_kind == SYNC
     )
@@ -83,7 +87,7 @@ def select_as_syncs(
     given = list(dict.fromkeys(paths))
     files: dict[str, EntryT] = {}
     selections: list[Selection[EntryT]] = []
-    syncs: dict[str, bool] = {}
+    syncs: dict[str, tuple[str, ...]] = {}
     apart: dict[str, str] = {}
     waiting = sorted((0, path) for path in given)  # these first, then the outermost
     while waiting:
@@ -96,10 +100,10 @@ def select_as_syncs(
         files |= fresh
         if path and ("" in given or path not in given):
             apart |= dict.fromkeys(fresh, path)
-        for folder, has_namespace in (sync for one in fresh.values() for sync in syncs_in(one)):
+        for folder, namespace in (sync for one in fresh.values() for sync in syncs_in(one)):
             if folder not in syncs and folder and not ignoring.isdisjoint(_above(folder)):
                 heappush(waiting, (1, folder))
-            syncs[folder] = has_namespace or syncs.get(folder, False)
+            syncs[folder] = tuple(sorted({*syncs.get(folder, ()), namespace} - {""}))
     hidden = {one.path: one for chosen in selections for one in chosen.hidden if one.path not in files}
     problems = dict.fromkeys(problem for chosen in selections for problem in chosen.problems)
     return Selection(tuple(files.values()), tuple(hidden.values()), tuple(problems)), Units(syncs, apart)

@@ -32,7 +32,7 @@ def demo(context: click.Context, *, keep: bool) -> None:
     ):
         context.call_on_close(partial(signal.signal, number, signal.signal(number, handler)))
     if context.invoked_subcommand is None:
-        asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=click.echo))
+        asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=_tell))
     elif keep:
         raise click.UsageError(f"--keep belongs behind {context.invoked_subcommand}")
 
@@ -45,7 +45,7 @@ def cni(*, keep: bool, separate: bool) -> None:
 
     Kubernetes and Gitea are real; nodes are simulated, and machines are played by stand-ins, so it needs a checkout.
     """
-    asyncio.run(play("demo cni", partial(cni_world, separate=separate), SwitchStory, keep=keep, say=click.echo))
+    asyncio.run(play("demo cni", partial(cni_world, separate=separate), SwitchStory, keep=keep, say=_tell))
 
 
 @demo.command()
@@ -55,7 +55,7 @@ def topology(*, keep: bool) -> None:
 
     Kubernetes, Node Feature Discovery and Kueue are real; nodes are simulated.
     """
-    asyncio.run(play("demo topology", topology_world, TopologyStory, keep=keep, say=click.echo))
+    asyncio.run(play("demo topology", topology_world, TopologyStory, keep=keep, say=_tell))
 
 
 @demo.command()
@@ -65,4 +65,8 @@ def rollout(*, keep: bool) -> None:
 
     Kubernetes, Gitea, manager and device workers are real; switches are played by stand-ins, so it needs a checkout.
     """
-    asyncio.run(play("demo rollout", rollout_world, RolloutStory, keep=keep, say=click.echo))
+    asyncio.run(play("demo rollout", rollout_world, RolloutStory, keep=keep, say=_tell))
+
+
+def _tell(text: str) -> None:
+    click.echo(text)  # noqa: TID251  a story tells only of its own world, and its diffs have tabs

@@ -15,6 +15,7 @@ import click
 from gitops_ctl.cli.checkoutfiles import require_checkout
 from gitops_ctl.cli.connection import Target, checked_name, checked_namespace, cluster_options, connected, run_async
 from gitops_ctl.cli.consent import agree, blob_id
+from gitops_ctl.cli.output import say
 from gitops_ctl.cli.preparing import CHANGED, SAME, Place, places_in, replace_file, say_what_to_sign, show_change
 from gitops_ctl.cli.rollout.blocks import (
     ACTIVATION,
@@ -165,7 +166,7 @@ def invalidate(  # noqa: PLR0913  each is an option
     if is_consent:
         return _agree(place, changed, days=days)
     if changed != place.text and not _is_agreed(place, changed):
-        click.echo(
+        say(
             "note: no Consent of a second person for exactly this change is in this checkout.  Where the verb recover takes two, "
             f"it is committed first: `gitops-ctl rollout invalidate {live.name} --reason … --consent`"
         )
@@ -202,7 +203,7 @@ def recover(  # noqa: PLR0913  each is an option
     if is_consent:
         return _agree(place, changed, days=days)
     if not _is_agreed(place, changed):
-        click.echo(
+        say(
             "note: no Consent of a second person for exactly this change is in this checkout.  It is committed first: "
             f"`gitops-ctl rollout recover {live.name} {device} --outcome {outcome} --reason … --consent`"
         )
@@ -253,7 +254,7 @@ def _member_edits(place: Place, pointer: str, wanted: Mapping[str, JsonValue]) -
 
 def _write(place: Place, changed: bytes, meaning: str) -> int:
     if changed == place.text:
-        click.echo(f"nothing to do: {place.id} in {place.file} says so already")
+        say(f"nothing to do: {place.id} in {place.file} says so already")
         return SAME
     replace_file(place.file, changed, before=place.text)
     show_change(place.file, before=place.text, after=changed)

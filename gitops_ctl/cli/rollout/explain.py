@@ -53,7 +53,7 @@ def _write(seen: Seen, found: Why, unseen: tuple[str, ...], *, form: Format) -> 
         return
     say(*_first_lines(seen, found.first))
     if rows:
-        click.echo("")
+        say("")
         write_result(Result("RolloutExplanation", data, Table(_COLUMNS, rows), names), form=form)
     if unseen:
         say("", f"Not looked at: {listed(unseen)}.")

@@ -62,12 +62,8 @@ def _problem(one: Problem) -> JsonObject:
     return {name: value for name, value in tree.items() if value}
 
 
-def forecast_text(rollout: JsonObject, found: PlanForecast) -> str:
+def forecast_lines(rollout: JsonObject, found: PlanForecast) -> Iterator[str]:
     """What stands below the table."""
-    return "".join(f"{line}\n" for line in _lines(rollout, found))
-
-
-def _lines(rollout: JsonObject, found: PlanForecast) -> Iterator[str]:
     plan = object_at(rollout, "spec", "plan")
     first = found.first_problem
     if first is not None:

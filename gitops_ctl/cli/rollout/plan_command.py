@@ -12,8 +12,8 @@ import click
 
 from gitops_ctl.api.rollout import parse_rollout
 from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, or_offline, require_namespace, run_async
-from gitops_ctl.cli.output import Format, output_option, write_result
-from gitops_ctl.cli.rollout.forecast import forecast_result, forecast_text
+from gitops_ctl.cli.output import Format, output_option, say, write_result
+from gitops_ctl.cli.rollout.forecast import forecast_lines, forecast_result
 from gitops_ctl.cli.rollout.world import Looking, RolloutWorld, WorldFiles, world_in_files
 from gitops_ctl.cli.topology.files import objects_in
 from gitops_ctl.core.clock import SystemClock
@@ -97,7 +97,7 @@ def rollout(  # noqa: PLR0913  each is an option
     found = foreseen(document, world, now=now)
     write_result(forecast_result(found.rollout, found.forecast), form=output)
     if output in (Format.TABLE, Format.WIDE):
-        click.echo(forecast_text(found.rollout, found.forecast), nl=False)
+        say(*forecast_lines(found.rollout, found.forecast))
     if found.differs:
         message = "the cluster has a rollout of this name with another plan, and a plan never changes: use a new name"
         raise Refused(message, code=ErrorCode.USAGE, subject=str(file))

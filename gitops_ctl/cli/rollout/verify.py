@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.cli.connection import Target, cluster_options, connected, require_namespace, run_async
-from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
+from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.topology.files import objects_in
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
@@ -70,7 +70,7 @@ def plan(
         raise Refused(message, code=ErrorCode.USAGE, hint="give a rollout, policy, Node, CiscoDevice or leaf")
     write_result(_result(findings, trees if show_input else (), form=output), form=output)
     if output in (Format.TABLE, Format.WIDE):
-        click.echo(_summary(findings))
+        say(_summary(findings))
     return EXIT_DIFFERS if any(one.state is State.DIFFERS for one in findings) else 0
 
 
@@ -158,7 +158,7 @@ async def _fleet(client: "KubeClient") -> tuple[JsonObject, ...]:
     try:
         page = await client.list_all(f"/apis/{GROUP}/v1alpha1/ciscodevices")
     except Forbidden as error:
-        click.echo(f"memberships are left out: {error.message}", err=True)
+        say(f"memberships are left out: {error.message}", err=True)
         return ()
     return tuple({**tree, "kind": DEVICE_KIND} for tree in page.items)
 
@@ -175,6 +175,6 @@ async def _one(client: "KubeClient", kind: str, namespace: str, name: str) -> Js
     try:
         tree = await client.find(_PATHS[kind].format(namespace, name))
     except Forbidden as error:
-        click.echo(f"{kind} {namespace}/{name} is left out: {error.message}", err=True)
+        say(f"{kind} {namespace}/{name} is left out: {error.message}", err=True)
         return None
     return None if tree is None else {**tree, "kind": kind}

@@ -12,7 +12,7 @@ from typing import TypeVar
 import click
 
 from gitops_ctl.cli.connection import Target, connected, kubeconfig_options, or_offline, run_async
-from gitops_ctl.cli.output import Format, output_option, write_result
+from gitops_ctl.cli.output import Format, output_option, say, write_result
 from gitops_ctl.cli.rollout.plan_command import rollout
 from gitops_ctl.cli.topology.checkout import CheckoutDocuments, checkout_documents
 from gitops_ctl.cli.topology.files import objects_in
@@ -128,7 +128,7 @@ def topology(  # noqa: PLR0913  each is an option
     unmet = unmet_levels(documents.requiring, live.local_queues, found, namespace=namespace)
     write_result(forecast_result(found, unmet), form=output)
     if output in (Format.TABLE, Format.WIDE):
-        click.echo(summary_of(found))
+        say(*summary_of(found).splitlines())
     return _DIFFERS if found.changes else 0
 
 

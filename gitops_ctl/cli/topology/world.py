@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.cli.output import say
 from gitops_ctl.cli.topology.options import Asked
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.core.jsonvalue import JsonObject, list_at, objects_at, text_at
@@ -41,7 +42,7 @@ async def options_beside(client: "KubeClient", asked: Asked) -> Options:
         containers = objects_at(deployment, "spec", "template", "spec", "containers")
         return asked.over([one for each in containers for one in list_at(each, "args") if isinstance(one, str)])
     except (BlockedError, click.UsageError) as error:
-        click.echo(f"note: options of the manager are not known, their defaults are taken: {error.message}", err=True)
+        say(f"note: options of the manager are not known, their defaults are taken: {error.message}", err=True)
         return asked.over()
 
 

@@ -250,3 +250,25 @@ def test_a_run_that_finds_everything_known_imports_neither_parser_nor_schemas(ch
     # The file is too young for its stamp to be believed until the clock of the file system has moved on.
     while loaded := modules_of_a_run() & {"yaml", "jsonschema_rs", "cel_expr_python", "pygit2", "pydantic", "asyncio"}:
         assert time.monotonic() < deadline, loaded
+
+
+def sync_of(path: str, namespace: str) -> str:
+    spec = {"sourceRef": {"name": "main"}, "serviceAccountName": "sync", "path": path, "targetNamespace": namespace}
+    metadata = {"name": namespace, "namespace": "team"}
+    return json.dumps({"apiVersion": "gitops-ctl.dev/v1alpha1", "kind": "Sync", "metadata": metadata, "spec": spec})
+
+
+@pytest.mark.parametrize(("namespaces", "code"), [(["staging"], 0), (["prod"], 1), (["staging", "prod"], 1)])
+def test_a_policy_sees_a_document_in_each_namespace_that_a_sync_gives_it(checkout, tmp_path, namespaces, code):
+    (checkout / "site/good.yaml").write_text("{apiVersion: v1, kind: ConfigMap, metadata: {name: good}}")
+    for namespace in namespaces:
+        (checkout / f"{namespace}.json").write_text(sync_of("site", namespace))
+    (tmp_path / "policy.yaml").write_text(denial("object.metadata.namespace != 'prod'"))
+    assert run(["check", "--policies", str(tmp_path / "policy.yaml")]) == code
+
+
+def test_a_finding_in_a_file_that_is_ignored_from_above_says_who_reads_it(broken, capsys):
+    (broken / ".gitops-ctlignore").write_text("site/\n")
+    (broken / "sync.json").write_text(sync_of("site", "prod"))
+    assert run(["check"]) == 1
+    assert "a Sync has the path site, and sees only ignore files in there" in capsys.readouterr().out

@@ -287,7 +287,7 @@ def test_an_object_is_checked_by_the_definition_of_its_own_sync(checkout):
 )
 def test_the_old_version_is_not_that_of_another_cluster(file, gone, old):
     before = [document(config_map(data=f"{{at: '{name}'}}"), file=f"{name}/a.yaml") for name in "ns"]
-    versions = OldVersions(before, units=Units(dict.fromkeys("nsw", False)), exists=lambda path: path != gone)
+    versions = OldVersions(before, units=Units(dict.fromkeys("nsw", ())), exists=lambda path: path != gone)
     found = versions.of(document(config_map(), file=file))
     assert (found and found["data"]["at"]) == old
 
