@@ -233,8 +233,9 @@ def _links_or_none(store: ObjectStore, commit: str) -> Links | None:
 
 
 def _time(store: ObjectStore, commit: str) -> int:
+    """What is missing comes last of all: any other commit may still show that it does not matter."""
     links = _links_or_none(store, commit)
-    return links.time if links else 0
+    return max(links.time, 0) if links else -1
 
 
 def _not_on_line(store: ObjectStore, tip: str, stop: str) -> Refused:

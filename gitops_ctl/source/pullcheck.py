@@ -143,11 +143,16 @@ class _Check:
 
     def _merged(self, base_tree: str) -> _Merged:
         store, order = self._store, self._order
-        index = store.repository.merge_commits(order.base, order.head, flags=MergeFlag(0))
+        began = merge_bases(store, order.base, order.head)
+        if len(began) == 1:
+            # libgit2 would look for it by the file `shallow`, which also names commits whose parents have come since.
+            ancestor, theirs = (store.links(commit).tree for commit in (began[0], order.head))
+            index = store.repository.merge_trees(ancestor, base_tree, theirs, flags=MergeFlag(0))
+        else:
+            index = store.repository.merge_commits(order.base, order.head, flags=MergeFlag(0))
         if index.conflicts is None:
             return _Merged(base_tree, str(index.write_tree(store.repository)), ())
         paths = dict.fromkeys(_conflict_paths(index.conflicts))
-        began = merge_bases(store, order.base, order.head)
         before = store.links(began[0]).tree if began else base_tree
         return _Merged(before, store.links(order.head).tree, tuple(paths)[:MOST_PATHS])
 

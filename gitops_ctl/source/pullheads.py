@@ -16,10 +16,12 @@ from typing import Final
 import pygit2
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TransientError
+from gitops_ctl.core.errors import BlockedError, NotFound, TransientError
 from gitops_ctl.git.fetching import FetchLimits, FetchRequest, Ref
+from gitops_ctl.git.history import merge_bases
 from gitops_ctl.git.layout import KEPT
 from gitops_ctl.git.repository import CloneCache
+from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import GitTransport
 from gitops_ctl.git.writing import borrow_objects
 
@@ -72,6 +74,8 @@ async def fetched_head(wanted: HeadWanted, *, git: GitTransport, clones: CloneCa
         if tip != wanted.head:
             what = f"pull request {wanted.number} is at {tip}, the forge lists {wanted.head}; it is looked at again"
             raise TransientError(what, code=ErrorCode.FETCH_FAILED)
+        if not await asyncio.to_thread(_shows_where_it_began, repository, wanted):
+            await git.fetch(replace(request, ref=wanted.request.ref, known=wanted.head))
         yield repository
     finally:
         lease.close()
@@ -96,6 +100,16 @@ def _borrowing(place: Path, wanted: HeadWanted) -> Path:
     opened.references.create(f"{KEPT}base", wanted.base)
     opened.free()
     return repository
+
+
+def _shows_where_it_began(repository: Path, wanted: HeadWanted) -> bool:
+    """Not so when the head forks below the end of the copy: the history of the base has to come as well."""
+    with ObjectStore.open(repository) as store:
+        try:
+            merge_bases(store, wanted.base, wanted.head)
+        except NotFound:
+            return False
+    return True
 
 
 def _smaller(limits: FetchLimits) -> FetchLimits:

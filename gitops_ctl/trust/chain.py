@@ -12,6 +12,7 @@ Bytes in, verdicts out: no clock, no network.  An `ObjectStore` belongs to one t
 """
 
 from collections.abc import Callable, Iterator, Sequence
+from contextlib import suppress
 
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
@@ -172,11 +173,12 @@ class _Range:
     def _is_apart(self) -> bool:
         """Whether a new root is not contained in L, or T does not descend from L."""
         assert self._accepted is not None
-        inside = self._reaches(self._request.root.commit, self._accepted)
-        return not inside or not self._reaches(self._accepted, self._request.tip)
-
-    def _reaches(self, old: str, new: str) -> bool:
-        return self._store.contains(old) and self._store.contains(new) and is_ancestor(self._store, old, new)
+        root = self._request.root.commit
+        # Asked within root..T, which the fetch brings whole; below L the copy may have ended long ago.
+        if self._accepted == root:
+            return not is_ancestor(self._store, root, self._request.tip)
+        above = commits_between(self._store, root, self._request.tip)
+        return self._accepted not in above or not is_ancestor(self._store, root, self._accepted)
 
     def _require_descent(self) -> None:
         accepted, tip = self._accepted, self._request.tip
@@ -209,10 +211,11 @@ class _Range:
     def _require_sound_end(self, tip: str) -> None:
         """A commit whose odd headers hide its parents is malformed; the history was not rewritten then."""
         commit = tip
-        while self._store.contains(commit) and (parents := self._store.links(commit).parents):
-            commit = parents[0]
-        if self._store.contains(commit) and not is_ancestor(self._store, commit, self._request.root.commit):
-            self._store.commit(commit)
+        with suppress(NotFound):  # the copy ends first
+            while parents := self._store.links(commit).parents:
+                commit = parents[0]
+            if not is_ancestor(self._store, commit, self._request.root.commit):
+                self._store.commit(commit)
 
     def _rewind_hint(self) -> str:
         tip = self._request.tip

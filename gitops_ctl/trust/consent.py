@@ -47,7 +47,7 @@ class Introduction:
 
 
 IntroducerOf = Callable[[Document, str], Introduction | None]
-"""(consent, commit in whose tree it stands) to who gave it; None when nobody did since the root, or not in the folder of consents."""
+"""(consent, commit in whose tree it stands) to who gave it; None when nobody did since the root, or it has not stood all the time."""
 
 
 def consenting(
@@ -67,6 +67,12 @@ def consenting(
             continue
         people.add(introduced.person)
     return frozenset(people - {""})
+
+
+def stands(store: ObjectStore, *, commit: str, path: str, documents: BlobDocuments) -> bool:
+    """Whether a file is where, and as, a consent has to be; one that was elsewhere meanwhile was a draft, or taken back."""
+    entry = entry_at(store, store.links(commit).tree, path)
+    return path.startswith(f"{CONSENT_FOLDER}/") and len(documents.of(path, entry)) == 1
 
 
 def _standing(

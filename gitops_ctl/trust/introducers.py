@@ -4,7 +4,7 @@ Values are followed by the identity of the document, so what `moves` calls a mov
 parent that has the same value is followed.  What stood in the tree of the pinned root, or below it, has no introducer.
 """
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from gitops_ctl.core.canonical import canonical_json
@@ -59,19 +59,20 @@ class Introducers:
             path: file of the document in the tree of `commit`.
             commit: where to start.
         """
-        here = {commit: self._place(name, pointer, path=path, commit=commit)}
+        trail = self.trail(name, pointer, path=path, commit=commit)
+        return trail[-1] if trail else None
 
-        def follows(child: str, parent: str) -> bool:
-            place = here[child]
-            if place is None:
-                return False
-            before = self._before(name, pointer, place=place, child=child, parent=parent)
-            here[parent] = before
-            return before is not None and before.value == place.value
-
-        found = self._walk(commit, follows)
-        place = here.get(found) if found is not None else None
-        return None if found is None else (found, place.path if place is not None else path)
+    def trail(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> list[tuple[str, str]]:
+        """Each commit from `commit` back to the introducer, with the document's path in it; empty when there is no introducer."""
+        place = self._place(name, pointer, path=path, commit=commit)
+        found: list[tuple[str, str]] = []
+        while commit in self._lines.judged:
+            found.append((commit, place.path if place is not None else path))
+            earlier = self._earlier(name, pointer, place=place, child=commit) if place is not None else None
+            if earlier is None:
+                return found
+            commit, place = earlier
+        return []
 
     def blended_into(self, name: ObjectId, pointer: str, *, path: str, commit: str) -> dict[str, str]:
         """The introducer of a field and, where that is a merge, the introducers on its sides: commit to the document's path in it.
@@ -94,15 +95,12 @@ class Introducers:
                 starts += [(side, before.path) for side, before in sides.items() if before is not None]
         return found
 
-    def _walk(self, start: str, follows: Callable[[str, str], bool]) -> str | None:
-        commit = start
-        judged = self._lines.judged
-        while commit in judged:
-            parents = self._store.links(commit).parents
-            same = next((parent for parent in parents if follows(commit, parent)), None)
-            if same is None:
-                return commit
-            commit = same
+    def _earlier(self, name: ObjectId, pointer: str, *, place: _Place, child: str) -> tuple[str, _Place] | None:
+        """The first parent that has the same value."""
+        for parent in self._store.links(child).parents:
+            before = self._before(name, pointer, place=place, child=child, parent=parent)
+            if before is not None and before.value == place.value:
+                return parent, before
         return None
 
     def _tree(self, commit: str) -> str:

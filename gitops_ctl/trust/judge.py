@@ -20,7 +20,7 @@ from gitops_ctl.trust.authority import Authors, View, authorise, authorise_merge
 from gitops_ctl.trust.blends import is_explained
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.changes import BlobDocuments, Change, changes_of
-from gitops_ctl.trust.consent import CONSENT_FOLDER, Introduction, Moment, consenting
+from gitops_ctl.trust.consent import Introduction, Moment, consenting, stands
 from gitops_ctl.trust.forgemerge import needs_reviews, not_enough
 from gitops_ctl.trust.introducers import Introducers
 from gitops_ctl.trust.keys import Owner, OwnerKind
@@ -375,11 +375,14 @@ class Judge:
 
         def introducer(consent: Document, commit: str) -> Introduction | None:
             # The document is followed, not its file: who moves it, or takes its neighbours away, agrees to nothing.
-            found = looks.at_field(consent.id, WHOLE, path=consent.file, commit=commit)
-            if found is None or not found[1].startswith(f"{CONSENT_FOLDER}/"):
+            trail = looks.trail(consent.id, WHOLE, path=consent.file, commit=commit)
+            if not trail or not all(
+                stands(self._store, commit=at, path=path, documents=self._documents) for at, path in trail
+            ):
                 return None
-            agreed = Change(found[1], "consent", CONSENT_KIND, None, (), "")
-            return Introduction(found[0], self.introducer(found[0], near=line, change=agreed))
+            origin, path = trail[-1]
+            agreed = Change(path, "consent", CONSENT_KIND, None, (), "")
+            return Introduction(origin, self.introducer(origin, near=line, change=agreed))
 
         return consenting(
             self._store,

@@ -11,11 +11,16 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TransientError
 from gitops_ctl.git.history import commits_between, merge_bases, missing_parents, reachable
+from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import ChildTransport, FetchLimits, FetchRequest, Ref
 from gitops_ctl.git.url import parse_url
+from gitops_ctl.source.pullcheck import check_pull
+from gitops_ctl.source.pullheads import HeadWanted, fetched_head
 from tests.support.git_repos import RepoBuilder
 from tests.support.git_servers import Authority, HttpsGitServer
+from tests.support.telling import Bench
+from tests.support.trust import config_map
 
 pytestmark = pytest.mark.peers
 MIB = 1024 * 1024
@@ -149,6 +154,29 @@ async def test_a_server_that_is_shallow_itself_is_an_error_and_never_a_short_his
     with pytest.raises(TransientError) as caught:
         await fetch(known=ids[0])
     assert caught.value.code is ErrorCode.FETCH_FAILED
+
+
+@pytest.mark.parametrize("began", [-32, 0])
+async def test_a_pull_request_is_checked_on_a_shallow_copy_as_on_the_whole_history(tmp_path, authority, server, began):
+    (tmp_path / "srv").mkdir(exist_ok=True)
+    bench = Bench.make(tmp_path / "srv")
+    old = bench.story.repo.line(40)
+    bench.story.pin(old[-1])
+    bench.accept({"clusters/a.yaml": config_map("a", v="2")})
+    head = bench.head({"clusters/new.yaml": config_map("new")}, signer=bench.team["ann"], at=old[began])
+    bench.story.repo.point("refs/pull/1/head", head)
+    git, copy = ChildTransport(), tmp_path / "copy"
+    request = FetchRequest(
+        parse_url(server.url("repo/.git")), copy, Ref("branch", "main"), known=old[-1], ca=authority.pem
+    )
+    assert (await git.fetch(request)).shallow
+    wanted = HeadWanted(request, copy, bench.base, old[-1], "gitea", 1, head)
+
+    async with fetched_head(wanted, git=git, clones=CloneCache(tmp_path / "clones")) as repository:
+        report = check_pull(bench.order(head, repository=str(repository)))
+
+    assert report == check_pull(bench.order(head))
+    assert (report.commits, report.conflicts, report.findings) == (1, (), ())
 
 
 def a_heavy_history(repo, *, megabytes):

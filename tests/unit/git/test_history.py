@@ -221,3 +221,10 @@ def test_one_merge_base_needs_nothing_of_what_lies_below_it(graph, repo):
     graph.commit("i", "g")
     with without(repo, graph.ids["a"], graph.ids["f"]) as store:
         assert graph.names(merge_bases(store, graph.ids["h"], graph.ids["i"])) == ["g"]
+
+
+@pytest.mark.parametrize("merge", ["0", "9"])
+def test_a_merge_without_a_date_needs_no_more_history_than_any_other(merge):
+    parents = {"2": ("1",), "3": ("2",), "4": ("2",), merge: ("3", "4")}
+    store = Cut(parents, times={"2": 2, "3": 3, "4": 4, merge: 0}, held=set(parents))
+    assert commits_between(store, "3", merge) == ("4", merge)

@@ -283,3 +283,22 @@ def test_a_draft_that_somebody_else_moves_into_the_folder_is_nobodys_consent(tmp
     moved = story.repo.commit({f"{FOLDER}/1.yaml": named("c", WANTED)}, delete=["drafts/1.yaml"], signer=team["ann"])
     story.repo.commit({A: WANTED}, signer=team["ann"])
     assert story.judge().accepted == moved
+
+
+def test_a_consent_that_its_giver_moved_out_of_the_folder_does_not_come_back(tmp_path: Path, team: Team) -> None:
+    rules = ({**RULES[1], "paths": [f"{FOLDER}/**", "drafts/**"]}, RULES[0], *RULES[2:])
+    story, file = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=rules)), f"{FOLDER}/1.yaml"
+    story.repo.commit({file: named("c", WANTED)}, signer=team["bob"])
+    story.repo.commit({"drafts/1.yaml": named("c", WANTED)}, delete=[file], signer=team["bob"])
+    back = story.repo.commit({file: named("c", WANTED)}, delete=["drafts/1.yaml"], signer=team["ann"])
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert story.judge().accepted == back
+
+
+def test_a_consent_that_shared_its_file_does_not_begin_to_count_when_its_neighbour_goes(
+    story: Story, team: Team
+) -> None:
+    story.repo.commit({f"{FOLDER}/1.yaml": f"{named('c', WANTED)}---\n{named('d', 'x')}"}, signer=team["bob"])
+    alone = story.repo.commit({f"{FOLDER}/1.yaml": named("c", WANTED)}, signer=team["ann"])
+    story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert story.judge().accepted == alone

@@ -87,3 +87,22 @@ def test_the_least_copy_is_judged_as_the_whole_history(
     whole, found = story.judge(), short.judge()
 
     assert (found.verdict, found.accepted, found.message) == (verdict, whole.accepted, whole.message)
+
+
+def test_a_branch_that_begins_anew_is_rewritten_and_a_new_pin_goes_on_from_there(
+    story: Story, team: Team, tmp_path: Path
+) -> None:
+    story.repo.line(8)
+    story.pin(story.repo.head("main"))
+    old_root, accepted = story.root.commit, edit(story, team, "first")
+    assert story.judge().verdict == "Accepted"
+    story.git_dir = least_copy(story, tmp_path / "copy", keeps_accepted=True)
+    tip = story.repo.git("commit-tree", "-m", "anew", f"{accepted}^{{tree}}")
+    story.repo.git("branch", "anew", tip)
+    story.repo.git("-C", str(story.git_dir), "fetch", "--quiet", story.repo.url, "anew:anew")
+
+    assert story.judge(tip).verdict == "HistoryRewritten"
+    story.pin(tip)
+    found = story.judge(tip, accepted_root=old_root)
+
+    assert (found.verdict, found.accepted, found.effects_allowed) == ("Accepted", tip, True)
