@@ -298,6 +298,8 @@ class SwitchController:
 
     async def _propose(self, world: World, operation: Operation) -> None:
         """Ask for the pull request that an operation needs now, and take back those that nobody needs any more."""
+        if not world.authority.revision:
+            return  # also where the values lie in another source, which has one
         try:
             wanted = await self._ports.proposals.wanted(world.cluster, operation, world.authority)
         except GitopsError as error:
@@ -310,7 +312,7 @@ class SwitchController:
                 await self._ports.client.apply(
                     PROPOSAL.path(key.namespace, key.name), wanted, manager=FIELD_MANAGER_CNI
                 )
-        for name in _obsolete(operation, wanted) if world.authority.revision else ():
+        for name in _obsolete(operation, wanted):
             stored = self._ports.caches.proposal(NamespacedName(operation.key.namespace, name))
             if stored is not None and is_watched(stored):
                 path = PROPOSAL.path(operation.key.namespace, name)

@@ -32,7 +32,6 @@ from gitops_ctl.cni.model import (
 )
 from gitops_ctl.cni.plan_start import asked_for, inherited_now, unrecorded
 from gitops_ctl.cni.steps import (
-    REQUEST_CLOCK,
     SOMEWHERE,
     WORKER_CLOCK,
     Judge,
@@ -394,13 +393,15 @@ def _withdrawn(world: World, operation: Operation) -> State:
 
 
 def _without_unclaimed(world: World, operation: Operation) -> State:
-    """The state without effects that nobody has begun; numbers that are gone are never given again."""
+    """The state without effects that nobody has begun; numbers that are gone are never given again.
+
+    The clocks of the step go with them: what is asked for again has its whole time.
+    """
     state = operation.state
     kept = tuple(one for one in state.requests if not one.action.is_effect or one.id in operation.claims)
     if len(kept) == len(state.requests):
         return state
-    clocks = tuple(clock for clock in state.clocks if clock.name != REQUEST_CLOCK)
-    return _asking(world, operation, replace(state, requests=kept, clocks=clocks))
+    return _asking(world, operation, replace(state, requests=kept, clocks=()))
 
 
 def _is_open(operation: Operation, request: Request) -> bool:

@@ -5,6 +5,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import GROUP, ICHOR_GROUP
 from gitops_ctl.cni.controller import UNSEEN_S, Caches, Ports, SwitchController
 from gitops_ctl.cni.model import Authority, Introduction, Mode
 from gitops_ctl.core.clock import SystemClock
@@ -75,8 +76,8 @@ class Bench:
         if not self.leads:
             raise LeadershipLost("the Lease is held by another process")
 
-    def all(self, plural: str) -> list[Any]:
-        return [tree for _, tree in self.api.store.all(("ichor.maesh.dev", plural))]
+    def all(self, plural: str, *, group: str = ICHOR_GROUP) -> list[Any]:
+        return [tree for _, tree in self.api.store.all((group, plural))]
 
     async def ask(self) -> None:
         """Field and consent, as the Sync applies them."""
@@ -132,6 +133,21 @@ async def test_promise_08_a_second_pass_with_nothing_new_writes_nothing(bench: B
     await bench.controller.reconcile(KEY)
     assert versions(bench) == before
     assert bench.told == told
+
+
+async def test_no_pull_request_is_asked_for_while_no_revision_is_in_force(bench: Bench) -> None:
+    await bench.ask()
+    await bench.controller.reconcile(KEY)
+    (operation,) = bench.all("talosoperations")
+    clock = {"name": "await-cni", "startedAt": "2026-01-01T00:00:00Z", "deadline": "2126-01-01T00:00:00Z"}
+    waiting = {**operation["status"], "phase": "AwaitingCNIChange", "step": "replaced/2-await-cni", "clocks": [clock]}
+    await bench.status("talosoperations", text_at(operation, "metadata", "name"), "gitops-ctl-cni", **waiting)
+    in_force, bench.git.answer = bench.git.answer, Authority(why="SourceNotAccepted")
+    await bench.controller.reconcile(KEY)
+    assert bench.all("proposals", group=GROUP) == []
+    bench.git.answer = in_force
+    await bench.controller.reconcile(KEY)
+    assert len(bench.all("proposals", group=GROUP)) == 1
 
 
 async def test_the_pull_request_is_followed_also_after_the_end(bench: Bench) -> None:

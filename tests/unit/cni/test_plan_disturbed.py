@@ -42,6 +42,19 @@ def refuse_revision(bench: Bench, *, refused: bool = True) -> None:
     bench.authority = replace(bench.authority, revision="" if refused else "c" * 40, why="revoked" if refused else "")
 
 
+def test_a_restore_that_a_long_freeze_took_back_is_tried_afterwards() -> None:
+    bench = with_cni_changed("enabled")
+    advance(bench, lambda: bench.operations and "restore" in " ".join(bench.actions))
+    refuse_revision(bench)
+    bench.rest()
+    assert bench.actions == ["observe"]
+    bench.later(minutes=40)
+    bench.work()
+    refuse_revision(bench, refused=False)
+    bench.run()
+    assert bench.phase == "Succeeded"
+
+
 @both_ways
 def test_a_step_that_is_lost_between_the_mode_and_the_first_machine_is_no_way_to_cancel(target: str) -> None:
     bench = with_cni_changed(target)
