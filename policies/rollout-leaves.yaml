@@ -1,5 +1,5 @@
 # A leaf is one operation on one device.  Only the manager makes one, bound to everything that it was admitted for; the binding stays as it is,
-# except that the manager names another Pod of the worker when there is one.
+# except that the manager names another Pod of the worker when there is one, and marks the leaf as halted for a time.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -26,10 +26,10 @@ spec:
       expression: "has(object.metadata.annotations) ? object.metadata.annotations : {}"
     - name: old
       expression: "oldObject != null && has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
-    - name: ofPod
+    - name: ofManager
       expression: >-
         ['app-worker-username', 'app-worker-pod-name', 'app-worker-pod-uid', 'app-worker-config-revision', 'network-worker-pod-name',
-         'network-worker-pod-uid'].map(name, 'topology.cisco.vk/' + name)
+         'network-worker-pod-uid', 'halted'].map(name, 'topology.cisco.vk/' + name)
     - name: missing
       expression: >-
         oldObject != null ? [] :
@@ -62,14 +62,14 @@ spec:
       message: the binding of a leaf is not complete
     - expression: >-
         variables.isRestorer || (variables.campaign == variables.oldCampaign &&
-        variables.changed.all(name, name in variables.ofPod))
+        variables.changed.all(name, name in variables.ofManager))
       messageExpression: >-
         'what binds a leaf does not change: ' + (variables.campaign == variables.oldCampaign ?
-        variables.changed.filter(name, !(name in variables.ofPod)).join(', ') : 'label topology.cisco.vk/campaign-uid')
+        variables.changed.filter(name, !(name in variables.ofManager)).join(', ') : 'label topology.cisco.vk/campaign-uid')
       message: what binds a leaf does not change
       reason: Forbidden
     - expression: variables.isManager || variables.isRestorer || size(variables.changed) == 0
       messageExpression: >-
         variables.changed.join(', ') + ' of a leaf is written by the manager only, not by ' + request.userInfo.username
-      message: the Pods of a leaf's binding are written by the manager only
+      message: the Pods of a leaf's binding and its halt are written by the manager only
       reason: Forbidden

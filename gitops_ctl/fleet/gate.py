@@ -110,6 +110,8 @@ def _idle_state(control: ManagerControl | None) -> str:
 
 def _granted(leaf: Leaf) -> Gate:
     state = _idle_state(leaf.manager_control)
+    if state == "Ready" and leaf.is_halted:
+        state = "Paused"
     if state == "Ready":
         return Gate("Ready", may_progress=True, may_claim=True)
     return Gate("Claimed", may_progress=True) if leaf.has_unresolved_claim else Gate(state)

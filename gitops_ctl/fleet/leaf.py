@@ -217,6 +217,11 @@ class Leaf:
         return self.phase in FAILED
 
     @property
+    def is_halted(self) -> bool:
+        """Whether the manager keeps it from its next claim for the time being, as a pause does."""
+        return names.HALTED in self.annotations
+
+    @property
     def has_unresolved_claim(self) -> bool:
         """Whether the device may have been changed and no outcome is proven."""
         return bool(self.claims) and not self.settled

@@ -152,6 +152,7 @@ EXECUTION_MODEL: Final = "AtMostOnceV1"
 PREPARED_UPGRADE_UID: Final = "topology.cisco.vk/prepared-upgrade-uid"  # decision 4: UID of the leaf that prepared
 PREPARED_RECEIPT_HASH: Final = "topology.cisco.vk/prepared-receipt-hash"  # decision 4: the receipt that is activated
 ACTIVATION_HASH: Final = "topology.cisco.vk/activation-authorization-hash"  # decision 4: what was authorised
+HALTED: Final = "topology.cisco.vk/halted"  # on a granted leaf, while no accepted revision stands behind its campaign
 MUTATION_LEASE: Final = "device-disruptive-mutation"  # decision 6: also the last part of what the suffix is made from
 PROTECTION_REASONS: Final = ("CriticalService", "SingletonPath")  # decision 7: no other reason is accepted
 POLICY_SEMANTIC_MEMBERS: Final = (

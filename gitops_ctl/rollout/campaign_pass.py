@@ -12,13 +12,13 @@ from typing import Final
 
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at, object_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, bool_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.names import CAMPAIGN_UID
 from gitops_ctl.rollout.campaign.activation_run import PREPARATION, run_of, unplanned
 from gitops_ctl.rollout.campaign.approval import REVOKED, ApprovalJudgement, ApprovalState, judge_approval
-from gitops_ctl.rollout.campaign.authority import Authority
+from gitops_ctl.rollout.campaign.authority import HALTED, Authority
 from gitops_ctl.rollout.campaign.budgets import Budgets
 from gitops_ctl.rollout.campaign.control import (
     RESUME_AUTHORIZED,
@@ -45,6 +45,7 @@ from gitops_ctl.rollout.campaign.progress import (
     planned,
     standings_of,
     status_of,
+    stored_phase,
 )
 from gitops_ctl.rollout.campaign.validation import sources_stand
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
@@ -54,7 +55,7 @@ from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.admission import admit
 from gitops_ctl.rollout.steps.fence import Revocation, fence_every
 from gitops_ctl.rollout.steps.invalidation import invalidate
-from gitops_ctl.rollout.steps.leaf_control import push_control
+from gitops_ctl.rollout.steps.leaf_control import push_control, push_halt
 from gitops_ctl.rollout.steps.ports import Ports
 from gitops_ctl.rollout.steps.recovery import recovered
 from gitops_ctl.rollout.steps.release import HISTORY_LOST
@@ -88,6 +89,7 @@ class CampaignPass:
         self._ports = ports
         self._authority = authority
         self._judged = judge_control(campaign.tree, authority.control)
+        self._approval = judge_approval(campaign.tree, authority.approval)
         self._campaign = campaign.with_control(self._judged.control)
         self._before = standings_of(campaign.tree)
         self._leaves: Mapping[str, Leaf] = {}
@@ -114,12 +116,16 @@ class CampaignPass:
             self._campaign = self._campaign.with_control(control)
         if await push_control(self._ports, self._leaves.values(), self._campaign.control):
             self._leaves = await self._read_leaves()
+        if self._authority.approval.known and not self._campaign.control.cancel:
+            # Before all that may fail or end the pass; a leaf is not let go in the moment before a revocation fences it.
+            is_approved = self._approval.state is ApprovalState.APPROVED and not self._run.refused[0]
+            await push_halt(self._ports, self._leaves.values(), halted=bool(self._authority.halt) or not is_approved)
         await self._recover()
         seen = self._seen = await self._ports.policy(self._campaign)
         self._account = self._account_of(seen.record.policy.network_management_account if seen.record else "")
         if self._campaign.control.cancel:
             return await self._cancel()
-        if _stored_phase(self._campaign.tree) is Phase.FAILED and (failed := self._failure()) is not None:
+        if stored_phase(self._campaign.tree) is Phase.FAILED and (failed := self._failure()) is not None:
             return await self._failed(failed)
         fence = standing_fence(self._campaign.tree)
         if fence is not None:
@@ -172,7 +178,7 @@ class CampaignPass:
         ended = all(one.standing.phase is TargetPhase.CANCELLED for one in found)
         phase = Phase.CANCELLED if ended else Phase.CANCELLING
         message = "" if ended else "claimed work is looked at until its outcome is proven; nothing else begins"
-        if ended and _stored_phase(self._campaign.tree) is Phase.CANCELLED:
+        if ended and stored_phase(self._campaign.tree) is Phase.CANCELLED:
             message = await invalidate(self._ports, self._campaign, self._authority.invalidation, self._leaves)
         return self._passed(
             Standing(phase, [one.standing for one in found], message, approved=self._campaign.approved), found
@@ -225,7 +231,7 @@ class CampaignPass:
     # ---- approval ----
 
     async def _approved(self) -> Passed:
-        judgement = judge_approval(self._campaign.tree, self._authority.approval)
+        judgement = self._approval
         if judgement.is_new:
             self._members["approval"] = judgement.to_json(now=self._ports.clock.wall())
         if judgement.state is ApprovalState.MISMATCH:
@@ -237,19 +243,24 @@ class CampaignPass:
         if judgement.is_new:
             standing = Standing(Phase.EXECUTING, self._targets(), judgement.message, approved=True)
             return self._passed(standing, again=True)
-        if self._authority.approval.halted:
-            text = f"nothing new begins: {self._authority.approval.why}"
-            return self._paused("RevisionRefused", text, found=await self._looked_after())
+        return await self._unless_stopped()
+
+    async def _unless_stopped(self) -> Passed:
+        if self._authority.halt and self._run.refused[0] != REVOKED:  # a revoked activation is fenced further on
+            return self._paused(HALTED, self._authority.halt, found=await self._looked_after())
         if self._campaign.control.pause:
             text = "a person paused the campaign; accepted work goes on"
             return self._paused(self._judged.refused, self._judged.message or text, found=await self._looked_after())
+        if not self._authority.approval.known:  # after a start: nothing begins, and there is nothing new to say
+            return Passed(self._members, Standing(stored_phase(self._campaign.tree), self._targets(), approved=True))
         return await self._execute()
 
     async def _unapproved(self, judgement: ApprovalJudgement) -> Passed:
         """Nothing begins; what began under an approval that was revoked since is fenced."""
         found: Mapping[str, Stepped] = {}
         if self._leaves and judgement.state is ApprovalState.REQUIRED:
-            await self._fence_all(Revocation.APPROVAL)
+            if judgement.reason == REVOKED or not self._authority.halt:  # a fence is for good, a halt is not
+                await self._fence_all(Revocation.APPROVAL)
             found = await self._looked_after()
         reason = REVOKED if judgement.reason == REVOKED else ""
         campaign, seen = self._campaign, self._ports.seen_device
@@ -457,7 +468,7 @@ class CampaignPass:
         keep_phase: bool = False,
         found: Mapping[str, Stepped] = _NOTHING,
     ) -> Passed:
-        phase = _stored_phase(self._campaign.tree) if keep_phase else Phase.PAUSED
+        phase = stored_phase(self._campaign.tree) if keep_phase else Phase.PAUSED
         approved = self._campaign.approved
         standing = Standing(phase, self._over(found), message, reason, approved=approved, transition=transition)
         return self._passed(standing, list(found.values()), again=again)
@@ -483,8 +494,3 @@ class CampaignPass:
         }
         ends = [one.until for one in stepped if one.until is not None]
         return Passed(status, standing, again=again, soak_ends=min(ends, default=None))
-
-
-def _stored_phase(tree: JsonObject) -> Phase:
-    stored = object_at(tree, "status").get("phase")
-    return Phase(stored) if isinstance(stored, str) and stored in set(Phase) else Phase.PAUSED

@@ -39,18 +39,16 @@ class Declared:
     """What stands behind an object.
 
     Attributes:
-        document: its document in the accepted revision; None where there is none, for `why`.
-        revision: the accepted revision that declares it; None where nothing may be concluded from one.
+        document: its document in the revision that is in force; None where there is none, for `why`.
+        revision: the accepted revision of its source.  Without a document it authorises nothing, and still says who is revoked.
         sync: the Sync that applies it.
         why: why there is no document; empty when there is one, or when nobody looked at the source yet.
-        is_refused: the accepted commit itself is refused now, for example because a key was revoked: nothing new may have effects.
     """
 
     document: Document | None = None
     revision: AcceptedRevision | None = None
     sync: JsonObject = field(default_factory=lambda: EMPTY)
     why: str = ""
-    is_refused: bool = False
 
     @property
     def is_known(self) -> bool:
@@ -80,27 +78,23 @@ class DeclaredReader:
         sync = await self._client.find(f"{_API}/namespaces/{owner.namespace}/syncs/{owner.sync}") or EMPTY
         if why := await self._why_not_its(sync, owner, tree):
             return Declared(why=f"the Sync that its mark names {why}")
-        source = NamespacedName(owner.namespace, owner.source)
-        revision, why = self._revision(source)
+        return await self._in_source(NamespacedName(owner.namespace, owner.source), sync, tree)
+
+    async def _in_source(self, source: NamespacedName, sync: JsonObject, tree: JsonObject) -> Declared:
+        revision = self._revisions.get(source)
         if revision is None:
-            known = self._revisions.get(source)
-            return Declared(why=why, is_refused=known is not None and known.trusted and not known.effects_allowed)
+            return Declared(why=self._revisions.state(source))
+        if not revision.trusted:
+            return Declared(why=f"{source} has no trust")
+        if not revision.effects_allowed:
+            return Declared(revision=revision, why="the accepted commit itself is refused now")
         try:
             document = await self._document(revision, sync, tree)
         except GitopsError as error:
-            return Declared(why=f"the accepted revision cannot be read: {error.message}")
+            return Declared(revision=revision, why=f"the accepted revision cannot be read: {error.message}")
         if document is None:
-            return Declared(why=f"the accepted revision {revision.commit[:12]} does not declare it")
+            return Declared(revision=revision, why=f"the accepted revision {revision.commit[:12]} does not declare it")
         return Declared(document, revision, sync)
-
-    def _revision(self, source: NamespacedName) -> tuple[AcceptedRevision | None, str]:
-        """The revision whose effects are allowed, or why there is none; an empty reason: nobody looked yet."""
-        revision = self._revisions.get(source)
-        if revision is None:
-            return None, self._revisions.state(source)
-        if not revision.trusted:
-            return None, f"{source} has no trust"
-        return (revision, "") if revision.effects_allowed else (None, "the accepted commit itself is refused now")
 
     async def _document(self, revision: AcceptedRevision, sync: JsonObject, tree: JsonObject) -> Document | None:
         path, target = text_at(sync, "spec", "path"), text_at(sync, "spec", "targetNamespace")

@@ -131,6 +131,9 @@ REFUSED: dict[str, Row] = {
     "a person rebinds a leaf": Row(
         "person", f"{LEAVES}/bound", marks(network_worker_pod_uid="p"), "rollout-leaves", "by the manager"
     ),
+    "a person decides on the halt of a leaf": Row(
+        "person", f"{LEAVES}/bound", marks(halted="false"), "rollout-leaves", "by the manager"
+    ),
     "the manager rebinds a leaf to another device": Row(
         "manager", f"{LEAVES}/bound", marks(device_uid="y"), "rollout-leaves", "topology.cisco.vk/device-uid"
     ),

@@ -13,6 +13,7 @@ from gitops_ctl.documents.collection import DocumentSet
 from gitops_ctl.documents.loader import load
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Introduced, Provenance
+from gitops_ctl.trust.withdrawn import TakenUp
 
 SOURCE, SYNC, FILE = "network", "site", "rollouts/spring.yaml"
 WHEN = datetime(2026, 1, 1, 8, tzinfo=UTC)
@@ -26,13 +27,14 @@ class RolloutInGit:
         tree: the document.
         who: pointer of a block to (verb, person) of who introduced it.
         lost: pointers of blocks whose introducer was revoked.
+        is_declared: the file is there.
     """
 
     def __init__(self, revisions: AcceptedRevisions, tree: Any) -> None:
         self.revisions, self.tree = revisions, tree
         self.who: dict[str, tuple[str, str]] = {}
         self.lost: set[str] = set()
-        self.effects_allowed = True
+        self.effects_allowed = self.is_declared = True
         self._commits = 0
 
     @property
@@ -42,7 +44,11 @@ class RolloutInGit:
 
     def read(self, _revision: AcceptedRevision, _path: str) -> DocumentSet:
         """The documents of the accepted revision."""
-        return DocumentSet("", "", load(self.data, file=FILE).documents, ())
+        return DocumentSet("", "", load(self.data, file=FILE).documents if self.is_declared else (), ())
+
+    def is_withdrawn(self, _revision: AcceptedRevision, taken: TakenUp) -> bool:
+        """Whether the policy revokes the person."""
+        return any(self.who[pointer][1] == taken.person for pointer in self.lost & self.who.keys())
 
     def accept(self) -> str:
         """A commit with the tree as it is now is accepted; its id."""

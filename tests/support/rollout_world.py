@@ -101,6 +101,7 @@ class RolloutWorld(DeviceWorld):
             revisions=self.revisions,
             read=self.git.read,
             read_file=lambda _revision, _path: self.git.data,
+            withdrawn=self.git.is_withdrawn,
             inventory=ManagedFleet(managed.caches, managed.options),
             options=RolloutOptions(
                 namespace=SYSTEM,

@@ -9,6 +9,8 @@ from gitops_ctl.core.jsonvalue import EMPTY, JsonObject
 from gitops_ctl.trust.provenance import Introduced
 
 NOT_FROM_GIT = "NotFromGit"
+HALTED = "RevisionRefused"
+"""The reason of what waits for a revision in force, whatever keeps one away."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,7 +23,7 @@ class Block:
         introduced: who introduced its present value; None when it authorises nothing.
         why: why it authorises nothing, in words.
         revoked: who introduced it has lost the key, or the commit, since.
-        halted: the accepted commit itself is refused now: what was taken up stands, and nothing new begins.
+        halted: no revision in force stands behind it, for `why`: what was taken up stands, and nothing new begins.
     """
 
     known: bool = True
@@ -47,3 +49,9 @@ class Authority:
     recovery: Block = field(default_factory=Block)
     activation: Block = field(default_factory=Block)
     invalidation: Block = field(default_factory=Block)
+
+    @property
+    def halt(self) -> str:
+        """Why nothing new begins, whatever is approved; empty when there is no such reason."""
+        whys = (block.why for block in (self.approval, self.activation) if block.halted)
+        return next((f"nothing new begins until an accepted revision stands behind it: {why}" for why in whys), "")

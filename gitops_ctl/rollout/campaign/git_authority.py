@@ -30,7 +30,7 @@ class GitAuthority:
 
     def __init__(self, reader: DeclaredReader, *, withdrawn: Withdrawn | None = None) -> None:
         self._reader, self._withdrawn = reader, withdrawn
-        self._asked: dict[tuple[str, str], tuple[tuple[str, TakenUp], bool]] = {}
+        self._asked: dict[tuple[str, str], tuple[tuple[str, bool, TakenUp], bool]] = {}
         """UID of a rollout and member of its spec to what was asked last, and the answer."""
 
     async def of(self, rollout: JsonObject) -> Authority:
@@ -55,13 +55,16 @@ class GitAuthority:
         judged = block.introduced is not None and taken is not None and block.introduced.commit == taken.commit
         if self._withdrawn is None or revision is None or taken is None or block.revoked or judged:
             return block
-        place, asked = (text_at(rollout, "metadata", "uid"), member), (revision.commit, taken)
+        # What the copy of a refused revision said does not count once the same commit is pinned: that copy may have been damaged.
+        place, asked = (text_at(rollout, "metadata", "uid"), member), (revision.commit, revision.effects_allowed, taken)
         known = self._asked.get(place)
         if known is None or known[0] != asked:
             try:
                 known = (asked, await asyncio.to_thread(self._withdrawn, revision, taken))
-            except GitopsError:
-                return block  # the copy may only be late; what was taken up stands until somebody is seen to be revoked
+            except GitopsError as error:
+                # The copy may only be late: what was taken up stands, and waits until somebody can tell.
+                why = f"whether {taken.person} is revoked cannot be looked up: {error.message}"
+                return block if block.halted else replace(block, halted=True, why=why)
             self._asked[place] = known
         return replace(block, revoked=known[1])
 
@@ -79,7 +82,7 @@ def block_of(found: Declared, member: str) -> Block:
     """One block below `spec`, with who introduced its value."""
     document, revision = found.document, found.revision
     if document is None or revision is None:
-        return Block(known=found.is_known, why=found.why, halted=found.is_refused)
+        return Block(known=found.is_known, why=found.why, halted=found.is_known)
     pointer = f"/spec/{member}"
     return Block(
         declared=object_at(document.tree, "spec", member),

@@ -118,6 +118,12 @@ def standings_of(rollout: JsonObject) -> Mapping[str, TargetStanding]:
     return found
 
 
+def stored_phase(rollout: JsonObject) -> Phase:
+    """The phase in the status; Paused for none, or one of another version."""
+    stored = text_at(rollout, "status", "phase")
+    return Phase(stored) if stored in set(Phase) else Phase.PAUSED
+
+
 def planned(target: Target) -> TargetStanding:
     """A target right after its plan was frozen."""
     return TargetStanding(target.device_name, target.device_uid, TargetPhase.PLANNED)

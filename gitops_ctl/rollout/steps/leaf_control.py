@@ -3,6 +3,8 @@
 import asyncio
 from collections.abc import Iterable
 
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.fleet import names
 from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.rollout.campaign.leaf_plan import control_patch
 from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, swap, swapped
@@ -33,3 +35,22 @@ async def _tell(ports: Ports, leaf: Leaf, control: Control) -> None:
         await ports.client.patch_merge(path, swap(tree, change), manager=FIELD_MANAGER, subresource="status")
 
     await swapped(ports.client, one_round)
+
+
+async def push_halt(ports: Ports, leaves: Iterable[Leaf], *, halted: bool) -> None:
+    """Keep granted leaves from their next claim, or let all go on.
+
+    A mark, and no control: that changes only with its revision, whose numbers belong to people.  Marking changes the version of the leaf,
+    so a claim that was judged before it fails.
+
+    Raises:
+        TransientError, Conflict: some were told; the next pass tells the others.
+    """
+    late = [leaf for leaf in leaves if leaf.is_halted != halted and (leaf.is_halted or _may_claim(leaf))]
+    change: JsonObject = {"metadata": {"annotations": {names.HALTED: "true" if halted else None}}}
+    paths = (leaf_path(leaf.namespace, leaf.name) for leaf in late)
+    await asyncio.gather(*(ports.client.patch_merge(path, change, manager=FIELD_MANAGER) for path in paths))
+
+
+def _may_claim(leaf: Leaf) -> bool:
+    return leaf.admission is not None and leaf.admission.state == "Granted" and not leaf.is_terminal

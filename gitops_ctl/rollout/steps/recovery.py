@@ -16,7 +16,7 @@ from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.leaf import Leaf, leaf_of, leaf_path
 from gitops_ctl.fleet.ledger import Reservation
 from gitops_ctl.fleet.trees import moment_at, strings_at
-from gitops_ctl.rollout.campaign.authority import Block
+from gitops_ctl.rollout.campaign.authority import HALTED, Block
 from gitops_ctl.rollout.ledger.lock import device_path
 from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, swap, swapped
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
@@ -292,6 +292,8 @@ async def recovered(
         if leaf.binding.device_uid == target.device_uid
     }
     entry = await carry_out(ports, campaign, recovery, leaves=named, before=before)
+    if block.halted and entry.get("reason") == HeldReason.PERSONS:
+        entry = {**entry, "reason": HALTED}  # nobody could be counted, so nobody is missing
     # A block that was held may be corrected: what the former one was held for is over.
     kept = [one for uid, one in entries.items() if uid != recovery.leaf_uid and text_at(one, "state") != "Held"]
     return [*kept, entry]

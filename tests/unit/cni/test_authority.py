@@ -117,10 +117,10 @@ async def test_a_revision_without_effects_authorises_nothing(bench: Bench, chang
 async def test_a_refused_commit_is_told_apart_from_an_absent_one(bench: Bench, allowed: bool) -> None:
     reader, tree = DeclaredReader(bench.client, revisions=bench.revisions, read=bench._read), await bench.live()
     unknown = await reader.of(tree)
-    assert (unknown.is_known, unknown.is_refused) == (False, False)
+    assert (unknown.is_known, unknown.revision) == (False, None)
     bench.publish(effects_allowed=allowed)
     found = await reader.of(tree)
-    assert (found.is_known, found.is_refused, found.document is None) == (True, not allowed, not allowed)
+    assert (found.is_known, found.revision is None, found.document is None) == (True, False, not allowed)
 
 
 async def test_a_source_that_nobody_looked_at_yet_has_no_reason(bench: Bench) -> None:

@@ -1,11 +1,13 @@
 """What Git has of a rollout's blocks, and what follows from it for the cluster."""
 
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import pytest
 import yaml
 
+from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.loader import load
 from gitops_ctl.rollout.campaign.approval import ApprovalState, judge_approval
@@ -64,8 +66,8 @@ def test_without_a_document_it_is_said_why_and_nothing_is_proven() -> None:
     assert found.message.endswith("no Sync applied this IOSXESoftwareRollout")
 
 
-def test_a_refused_commit_halts_and_ends_nothing() -> None:
-    block = block_of(Declared(why="the accepted commit itself is refused now", is_refused=True), APPROVAL)
+def test_whatever_keeps_the_document_away_halts_and_ends_nothing() -> None:
+    block = block_of(Declared(why="SourceNotFound"), APPROVAL)
     assert block.halted
     taken: Any = {"planHash": HASH, "valid": True, "reason": "ExactPlanApproved", "person": "change-approver"}
     assert (
@@ -74,7 +76,8 @@ def test_a_refused_commit_halts_and_ends_nothing() -> None:
 
 
 def test_before_anybody_looked_nothing_is_known() -> None:
-    assert not block_of(Declared(), APPROVAL).known
+    block = block_of(Declared(), APPROVAL)
+    assert (block.known, block.halted) == (False, False)
 
 
 @pytest.mark.parametrize("lost", [False, True], ids=["since a new root", "a revoked key"])
@@ -159,3 +162,22 @@ async def test_an_activation_below_a_new_root_ends_when_its_person_is_revoked(is
         ("c0ffee", "change-approver"),
         ("d0ffee", "window-owner"),
     ]
+
+
+async def test_a_revocation_that_cannot_be_looked_up_halts_and_ends_nothing() -> None:
+    def withdrawn(_revision: Any, _taken: Any) -> bool:
+        raise NotFound("the copy has been replaced")
+
+    found = await GitAuthority(Reader(declared()), withdrawn=withdrawn).of(RUNNING)  # type: ignore[arg-type]
+    assert found.halt.endswith("whether change-approver is revoked cannot be looked up: the copy has been replaced")
+    assert not found.approval.revoked
+
+
+async def test_a_refused_commit_that_is_pinned_is_asked_anew_who_is_revoked() -> None:
+    pinned = declared()
+    assert pinned.revision is not None
+    reader = Reader(Declared(revision=replace(pinned.revision, effects_allowed=False), why="refused"))
+    authority = GitAuthority(reader, withdrawn=lambda revision, _taken: revision.effects_allowed)  # type: ignore[arg-type]
+    assert not (await authority.of(RUNNING)).approval.revoked
+    reader.found = pinned
+    assert (await authority.of(RUNNING)).approval.revoked
