@@ -4,11 +4,17 @@ A port that is free now may be taken a moment later, so whoever uses one must be
 preferred, because kubeconfigs and shells out there still name them.
 """
 
+import secrets
 import socket
 from collections.abc import Sequence
 from contextlib import ExitStack
 
 LOOPBACK = "127.0.0.1"
+
+QUIET = range(15_000, 30_000)
+"""Below the ports that systems give to outgoing connections: one of those would take ours before its server has started."""
+
+_TRIES = 20
 
 
 def pick_ports(count: int, *, preferred: Sequence[int] = ()) -> tuple[int, ...]:
@@ -18,7 +24,7 @@ def pick_ports(count: int, *, preferred: Sequence[int] = ()) -> tuple[int, ...]:
 
 
 def _bind(stack: ExitStack, port: int) -> int:
-    for candidate in (port, 0):
+    for candidate in (*([port] if port else []), *(secrets.choice(QUIET) for _ in range(_TRIES)), 0):
         holder = stack.enter_context(socket.socket())
         holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         try:

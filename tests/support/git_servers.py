@@ -27,6 +27,7 @@ from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
+from gitops_ctl.local.ports import pick_ports
 from tests.support.git_keys import SshKey
 
 START_TIMEOUT_S = 20.0
@@ -323,7 +324,7 @@ class SshGitServer:
         self._options = options
         self.host_key = host_key
         self.user = getpass.getuser()
-        self.port = _free_port()
+        (self.port,) = pick_ports(1)
         self._command = command
         self._process: subprocess.Popen[bytes] | None = None
         directory.mkdir(parents=True, exist_ok=True)
@@ -368,12 +369,6 @@ class SshGitServer:
         self._process.kill()
         self._process.wait(START_TIMEOUT_S)
         # Sessions are processes of their own; they end when their client does, and all clients of a test have ended.
-
-
-def _free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return int(probe.getsockname()[1])
 
 
 def _wait_for_port(port: int, process: subprocess.Popen[bytes]) -> None:

@@ -97,6 +97,7 @@ def test_a_kubeconfig_holds_everything_and_is_private(tmp_path: Path) -> None:
 
 def test_ports_of_the_last_start_are_preferred_and_a_taken_one_is_replaced() -> None:
     ports = pick_ports(3)
+    assert max(ports) < 32768, "from there on the system gives them to any outgoing connection"
     assert len(set(ports)) == 3
     assert pick_ports(3, preferred=ports) == ports
     first, second = pick_ports(2, preferred=(ports[0], ports[0]))
