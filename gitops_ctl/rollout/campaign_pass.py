@@ -43,6 +43,7 @@ from gitops_ctl.rollout.campaign.progress import (
     TargetPhase,
     TargetStanding,
     planned,
+    standing_at,
     standings_of,
     status_of,
     stored_phase,
@@ -55,7 +56,7 @@ from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.admission import admit
 from gitops_ctl.rollout.steps.fence import Revocation, fence_every
 from gitops_ctl.rollout.steps.invalidation import invalidate
-from gitops_ctl.rollout.steps.leaf_control import push_control, push_halt
+from gitops_ctl.rollout.steps.leaf_control import tell_leaves
 from gitops_ctl.rollout.steps.ports import Ports
 from gitops_ctl.rollout.steps.recovery import recovered
 from gitops_ctl.rollout.steps.release import HISTORY_LOST
@@ -114,12 +115,8 @@ class CampaignPass:
         if self._campaign.deleting:
             control = deletion_control(self._campaign.live_control, self._leaves.values())
             self._campaign = self._campaign.with_control(control)
-        if await push_control(self._ports, self._leaves.values(), self._campaign.control):
+        if await tell_leaves(self._ports, self._leaves.values(), control=self._campaign.control, halted=self._halts()):
             self._leaves = await self._read_leaves()
-        if self._authority.approval.known and not self._campaign.control.cancel:
-            # Before all that may fail or end the pass; a leaf is not let go in the moment before a revocation fences it.
-            is_approved = self._approval.state is ApprovalState.APPROVED and not self._run.refused[0]
-            await push_halt(self._ports, self._leaves.values(), halted=bool(self._authority.halt) or not is_approved)
         await self._recover()
         seen = self._seen = await self._ports.policy(self._campaign)
         self._account = self._account_of(seen.record.policy.network_management_account if seen.record else "")
@@ -140,6 +137,12 @@ class CampaignPass:
             requested_cap=self._campaign.plan.max_targets,
         )
         return await self._by_policy(decision)
+
+    def _halts(self) -> bool | None:
+        """Whether leaves are kept from their next claim, also in the moment before a revocation fences them; None: as they are."""
+        if not self._authority.approval.known or self._campaign.control.cancel:
+            return None
+        return bool(self._authority.halt or self._run.refused[0]) or self._approval.state is not ApprovalState.APPROVED
 
     async def _by_policy(self, decision: Decision) -> Passed:
         """While the policy is not as it was, nothing else is done."""
@@ -189,13 +192,13 @@ class CampaignPass:
         kept = self._kept.get(target.device_uid)
         if leaf is None:
             phase = TargetPhase.CANCELLING if kept is None or kept else TargetPhase.CANCELLED
-            return Stepped(self._plain(target, phase, "CancelledBeforeAdmission", kept or ""))
+            return Stepped(standing_at(target, phase, "CancelledBeforeAdmission", kept or ""))
         if leaf.admission is not None and leaf.admission.state == "Settled":
             reason = "CancelledAfterOutcome" if leaf.claims else "CancelledBeforeMutation"
-            return Stepped(self._plain(target, TargetPhase.CANCELLED, reason, leaf=leaf))
+            return Stepped(standing_at(target, TargetPhase.CANCELLED, reason, leaf=leaf))
         stepped = await steps.settle_cancelled(target, leaf)
         if stepped.standing.phase in {TargetPhase.SUCCEEDED, TargetPhase.FAILED}:
-            return Stepped(self._plain(target, TargetPhase.CANCELLED, "CancelledAfterOutcome", leaf=leaf))
+            return Stepped(standing_at(target, TargetPhase.CANCELLED, "CancelledAfterOutcome", leaf=leaf))
         if kept and not stepped.standing.message:
             return replace(stepped, standing=replace(stepped.standing, message=kept))
         return stepped
@@ -247,7 +250,8 @@ class CampaignPass:
 
     async def _unless_stopped(self) -> Passed:
         if self._authority.halt and self._run.refused[0] != REVOKED:  # a revoked activation is fenced further on
-            return self._paused(HALTED, self._authority.halt, found=await self._looked_after())
+            ended = await self._not_as_planned()
+            return ended or self._paused(HALTED, self._authority.halt, found=await self._looked_after())
         if self._campaign.control.pause:
             text = "a person paused the campaign; accepted work goes on"
             return self._paused(self._judged.refused, self._judged.message or text, found=await self._looked_after())
@@ -361,7 +365,7 @@ class CampaignPass:
                 leaf = self._leaves.get(self._run.leaf_name(target))
                 if not isinstance(answer, Refusal):
                     word = "ReservationGranted" if leaf is None else "PolicyEpochRearmed"
-                    found[target.device_uid] = Stepped(self._plain(target, TargetPhase.ADMITTED, word, leaf=leaf))
+                    found[target.device_uid] = Stepped(standing_at(target, TargetPhase.ADMITTED, word, leaf=leaf))
                     admitted = True
                     break
                 if answer.reason in {Reason.SOURCE_CHANGED, Reason.CHILD_CONFLICT}:
@@ -370,7 +374,7 @@ class CampaignPass:
                     ends, why = answer.message, str(answer.reason)
                     break
                 word = answer.target_reason if leaf is None else REARM_BLOCKED
-                found[target.device_uid] = Stepped(self._plain(target, TargetPhase.BLOCKED, word, answer.message, leaf))
+                found[target.device_uid] = Stepped(standing_at(target, TargetPhase.BLOCKED, word, answer.message, leaf))
         runs = any(one.standing.phase in _MOVES for one in found.values())
         soaks = any(one.standing.phase is TargetPhase.SOAKING for one in found.values())
         phase = Phase.SOAKING if soaks and not runs and not admitted else Phase.EXECUTING
@@ -434,12 +438,6 @@ class CampaignPass:
                 return self._leaves[target.child_name].binding.network_worker_username
         return account_of(self._campaign.namespace, service_account) if service_account else ""
 
-    def _plain(
-        self, target: Target, phase: TargetPhase, reason: str = "", message: str = "", leaf: Leaf | None = None
-    ) -> TargetStanding:
-        name, uid = (leaf.name, leaf.uid) if leaf is not None else ("", "")
-        return TargetStanding(target.device_name, target.device_uid, phase, reason, message, name, uid)
-
     def _targets(self) -> list[TargetStanding]:
         """The targets as they stood before."""
         return [self._before.get(target.device_uid, planned(target)) for target in self._campaign.targets]
@@ -451,7 +449,7 @@ class CampaignPass:
     def _with(self, found: Mapping[str, Stepped], *, waits: str = "", reason: str = "") -> list[TargetStanding]:
         """The targets of this pass; those that nobody looked at wait."""
         stood = [
-            found[one.device_uid].standing if one.device_uid in found else self._plain(one, TargetPhase.WAITING)
+            found[one.device_uid].standing if one.device_uid in found else standing_at(one, TargetPhase.WAITING)
             for one in self._campaign.targets
         ]
         return [
@@ -475,7 +473,12 @@ class CampaignPass:
 
     async def _fenced(self, fence: FenceUp) -> Passed:
         """What was claimed is observed to a conclusive outcome; the campaign goes on in no other way (7.5)."""
-        found, approved = await self._looked_after(), self._campaign.approved
+        approved = self._campaign.approved and self._approval.reason != REVOKED
+        if self._approval.reason == REVOKED and self._approval.is_new:
+            self._members["approval"] = self._approval.to_json(now=self._ports.clock.wall())
+        if REVOKED in (self._approval.reason, self._run.refused[0]):  # claimed work goes on behind any other fence
+            await self._fence_all(Revocation.APPROVAL)
+        found = await self._looked_after()
         standing = Standing(
             Phase.PAUSED, self._over(found), fence.message, fence.reason, approved=approved, fenced=fence.kind
         )

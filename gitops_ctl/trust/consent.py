@@ -4,7 +4,7 @@ A `Consent` counts when verb, path and resulting blob are equal, it is not too l
 commit's first parent, and the path has not had that blob since the consent was introduced: it is spent once.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
@@ -12,7 +12,7 @@ from gitops_ctl.api.trust_policy import ConsentDocument, parse_consent
 from gitops_ctl.core.clock import from_rfc3339
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.git.history import commits_between
+from gitops_ctl.git.history import commits_between, is_ancestor
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import TreeLimits, entry_at, walk_tree
 from gitops_ctl.trust.changes import NO_BLOB, BlobDocuments, Change
@@ -69,10 +69,25 @@ def consenting(
     return frozenset(people - {""})
 
 
-def stands(store: ObjectStore, *, commit: str, path: str, documents: BlobDocuments) -> bool:
-    """Whether a file is where, and as, a consent has to be; one that was elsewhere meanwhile was a draft, or taken back."""
-    entry = entry_at(store, store.links(commit).tree, path)
-    return path.startswith(f"{CONSENT_FOLDER}/") and len(documents.of(path, entry)) == 1
+def has_stood(
+    store: ObjectStore, *, consent: Document, trail: Sequence[tuple[str, str]], trusted: str, documents: BlobDocuments
+) -> bool:
+    """Whether a consent has stood ever since it was given: in its folder, alone in its file, and taken back on no branch.
+
+    Args:
+        trail: the commits back to the one that gave it, each with its path there.
+        trusted: as in `Moment`.
+    """
+    for commit, path in trail:
+        entry = entry_at(store, store.links(commit).tree, path)
+        if not path.startswith(f"{CONSENT_FOLDER}/") or len(documents.of(path, entry)) != 1:
+            return False
+    beside = {trusted, *(parent for commit, _ in trail[:-1] for parent in store.links(commit).parents)}
+    return all(
+        any(one.digest == consent.digest for one, _ in _standing(store, commit=other, documents=documents))
+        or not is_ancestor(store, trail[-1][0], other)
+        for other in beside - dict(trail).keys()
+    )
 
 
 def _standing(

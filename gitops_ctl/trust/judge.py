@@ -20,7 +20,7 @@ from gitops_ctl.trust.authority import Authors, View, authorise, authorise_merge
 from gitops_ctl.trust.blends import is_explained
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.changes import BlobDocuments, Change, changes_of
-from gitops_ctl.trust.consent import Introduction, Moment, consenting, stands
+from gitops_ctl.trust.consent import Introduction, Moment, consenting, has_stood
 from gitops_ctl.trust.forgemerge import needs_reviews, not_enough
 from gitops_ctl.trust.introducers import Introducers
 from gitops_ctl.trust.keys import Owner, OwnerKind
@@ -376,8 +376,8 @@ class Judge:
         def introducer(consent: Document, commit: str) -> Introduction | None:
             # The document is followed, not its file: who moves it, or takes its neighbours away, agrees to nothing.
             trail = looks.trail(consent.id, WHOLE, path=consent.file, commit=commit)
-            if not trail or not all(
-                stands(self._store, commit=at, path=path, documents=self._documents) for at, path in trail
+            if not trail or not has_stood(
+                self._store, consent=consent, trail=trail, trusted=line.first_parent, documents=self._documents
             ):
                 return None
             origin, path = trail[-1]

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import datetime
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.lockout import people_with_a_key
@@ -38,11 +38,16 @@ def is_withdrawn(store: ObjectStore, taken: TakenUp, *, tip: str, policy_path: s
 
     A commit that is not in the store any more cannot be looked at: then a person counts as revoked who has keys in the policy and none
     that counts.
+
+    Raises:
+        NotFound, Refused: the copy lacks `tip` or is damaged, so that nobody can tell.
     """
     policies = Policies(store, path=policy_path, cache=Bounded(_POLICIES))
     try:
         newest = policies.at(tip)
-    except GitopsError:
+    except Refused as error:
+        if error.code is not ErrorCode.POLICY_INVALID:
+            raise
         return False  # a tip without a policy has no effects: that is said elsewhere
     if not newest.revoked:
         return False

@@ -137,7 +137,7 @@ def _ungranted(seen: Seen, campaign: CampaignState, target: Target, leaf: Leaf) 
     if isinstance(found, Refusal):
         hint = "" if leaf.worker_control is not None else "see whether the network worker of the namespace runs"
         return Unmet(found.reason, found.message, hint)
-    return Unmet(SOON, "its worker agreed: the next pass grants it")
+    return Unmet(SOON, "its worker agreed: the next pass grants it, unless the campaign is paused or halted")
 
 
 def _work(seen: Seen, campaign: CampaignState, leaf: Leaf) -> Unmet:

@@ -131,7 +131,7 @@ async def _settle_activation(work: Work) -> float:
     admission = work.leaf.admission
     if admission is not None and admission.state == "Revoked":
         return await settling.give_up(work, admission.revocation_reason, judgement.message)
-    held = work.gate.message or "the campaign is paused or cancelled"
+    held = work.gate.message or "the campaign is paused, halted or cancelled"
     if work.gate.message and is_over(activation_deadline(work.leaf), work.now):
         # Another worker, or another configuration of it, may never be able to claim the way back for this leaf.
         return await settling.give_up(work, "WrongVersion", f"{judgement.message}; {held}")

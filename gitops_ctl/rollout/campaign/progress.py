@@ -13,6 +13,7 @@ from typing import Final
 from gitops_ctl.core.conditions import Condition, condition_of, cut, merge_conditions
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, object_at, objects_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
+from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.rollout.campaign.control import CANARY_RESUME
 from gitops_ctl.rollout.plan.targets import Target
 
@@ -122,6 +123,14 @@ def stored_phase(rollout: JsonObject) -> Phase:
     """The phase in the status; Paused for none, or one of another version."""
     stored = text_at(rollout, "status", "phase")
     return Phase(stored) if stored in set(Phase) else Phase.PAUSED
+
+
+def standing_at(
+    target: Target, phase: TargetPhase, reason: str = "", message: str = "", leaf: Leaf | None = None
+) -> TargetStanding:
+    """A target in a phase, with its leaf if it has one."""
+    name, uid = (leaf.name, leaf.uid) if leaf is not None else ("", "")
+    return TargetStanding(target.device_name, target.device_uid, phase, reason, message, name, uid)
 
 
 def planned(target: Target) -> TargetStanding:

@@ -1,5 +1,6 @@
 """While no revision in force stands behind a rollout nothing of it begins, and nothing ends for that (rollouts.md, section 2.6)."""
 
+from collections.abc import Callable
 from dataclasses import replace
 
 import pytest
@@ -88,13 +89,47 @@ async def test_claimed_work_behind_the_fence_of_a_policy_is_halted_and_let_go_li
 ) -> None:
     campaign.world.claim()
     another_policy(campaign)
-    for stop in (halted, revoked_approver):
-        campaign.approval = Block()
-        await campaign.once()
-        assert gate(campaign) == FREE
-        stop(campaign)
-        await campaign.once()
-        assert gate(campaign) == ONLY_WHAT_IS_CLAIMED
+    halted(campaign)
+    await campaign.once()
+    assert gate(campaign) == ONLY_WHAT_IS_CLAIMED
+    campaign.approval = Block()
+    await campaign.once()
+    assert gate(campaign) == FREE
+
+
+async def test_a_revocation_behind_the_fence_of_a_policy_is_recorded_and_for_good(campaign: Campaign) -> None:
+    campaign.world.claim()
+    another_policy(campaign)
+    await campaign.once()
+    revoked_approver(campaign)
+    await campaign.once()
+    assert (campaign.status["approval"]["reason"], gate(campaign).may_claim) == ("ApproverRevoked", False)
+    campaign.approval = Block()
+    await campaign.passes(2)
+    assert not gate(campaign).may_claim
+
+
+@pytest.mark.parametrize("stop", [halted, revoked_approver])
+async def test_a_resume_that_comes_with_a_halt_frees_no_device_in_between(
+    campaign: Campaign, stop: Callable[[Campaign], None]
+) -> None:
+    campaign.ask(revision=1, pause=True)
+    await campaign.passes(2)
+    campaign.ask(revision=2)
+    stop(campaign)
+    after_each_write: list[bool] = []
+    campaign.world.faults.after = lambda _number: after_each_write.append(gate(campaign).may_claim)
+    await campaign.once()
+    assert set(after_each_write) == {False}
+
+
+async def test_a_device_that_fails_during_a_halt_fails_the_rollout(campaign: Campaign) -> None:
+    campaign.world.claim()
+    halted(campaign)
+    await campaign.once()
+    campaign.world.finish(phase="Failed")
+    await campaign.passes(2)
+    assert campaign.status["phase"] == "Failed"
 
 
 async def test_a_halt_fences_nothing_of_a_campaign_that_lost_the_record_of_its_approval(campaign: Campaign) -> None:

@@ -302,3 +302,31 @@ def test_a_consent_that_shared_its_file_does_not_begin_to_count_when_its_neighbo
     alone = story.repo.commit({f"{FOLDER}/1.yaml": named("c", WANTED)}, signer=team["ann"])
     story.repo.commit({A: WANTED}, signer=team["ann"])
     assert story.judge().accepted == alone
+
+
+@pytest.mark.parametrize("changed_on", ["side", "main"])
+def test_a_consent_that_was_taken_back_on_main_does_not_live_on_in_a_branch(
+    story: Story, team: Team, changed_on: str
+) -> None:
+    file = f"{FOLDER}/1.yaml"
+    story.repo.commit({file: consent(WANTED)}, signer=team["bob"])
+    story.repo.branch("side")
+    story.repo.commit({A: WANTED} if changed_on == "side" else {file: f"# kept\n{consent(WANTED)}"}, signer=team["ann"])
+    story.repo.switch("main")
+    story.repo.commit(delete=[file], signer=team["bob"])
+    if changed_on == "side":
+        story.repo.merge("side", signer=team["ann"])
+    else:
+        story.repo.merge("side", signer=team["ann"], resolve={file: f"# kept\n{consent(WANTED)}"})
+        story.repo.commit({A: WANTED}, signer=team["ann"])
+    assert "needs 2 persons, counted are 1 (ann)" in story.judge().message
+
+
+def test_a_consent_that_is_given_and_used_on_a_branch_counts_when_that_is_merged(story: Story, team: Team) -> None:
+    story.repo.branch("side")
+    story.repo.commit({f"{FOLDER}/1.yaml": consent(WANTED)}, signer=team["bob"])
+    story.repo.commit({A: WANTED}, delete=[f"{FOLDER}/1.yaml"], signer=team["ann"])
+    story.repo.switch("main")
+    story.repo.commit({f"{FOLDER}/2.yaml": consent("other")}, signer=team["bob"])
+    merge = story.repo.merge("side", signer=team["ann"])
+    assert story.judge().accepted == merge

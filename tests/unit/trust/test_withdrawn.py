@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.clock import to_rfc3339
+from gitops_ctl.core.errors import NotFound
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.withdrawn import TakenUp, is_withdrawn
 from tests.support.trust import NOW, Story, Team
@@ -76,3 +77,9 @@ def test_of_a_commit_that_is_not_there_any_more_the_keys_of_the_person_tell(team
         entries = [{"fingerprint": team[name].fingerprint, "from": to_rfc3339(NOW - timedelta(days=1))}]
         tip = story.repo.commit({POLICY_PATH: team.policy(revoked=entries)}, signer=team["adm"])
         assert asked(story, taken, tip, without=True) is answer
+
+
+def test_a_copy_that_lacks_the_tip_does_not_say_that_nobody_is_revoked(team: Team, tmp_path: Path) -> None:
+    story, taken = approved(team, tmp_path / "repo")
+    with pytest.raises(NotFound):
+        asked(story, taken, "e" * 40)
