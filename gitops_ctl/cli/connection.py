@@ -70,7 +70,7 @@ def checked_namespace(namespace: str) -> str:
 
 def cluster_options(function: _FunctionT) -> _FunctionT:
     """Add `--kubeconfig`, `--context` and `-n/--namespace`; the command gets them by these names."""
-    text = "Only this namespace; all of them when left out."
+    text = "Namespace; a command that lists takes all of them when left out."
     option = click.option(
         "-n", "--namespace", default="", help=text, callback=lambda _context, _option, value: checked_namespace(value)
     )

@@ -11,7 +11,7 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
-from gitops_ctl.cli.kinds import Named, parse_named
+from gitops_ctl.cli.kinds import Named, parse_named, ready_of
 from gitops_ctl.cli.output import say
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
@@ -93,9 +93,12 @@ async def set_suspend(client: "KubeClient", *, named: Named, value: bool) -> Jso
     )
 
 
-def _say_if_suspended(tree: JsonObject, named: Named) -> None:
+def _say_unless_ready(tree: JsonObject, named: Named) -> None:
+    ready = ready_of(tree)
     if bool_at(tree, "spec", "suspend"):
         say(f"note: {named} is suspended, so nothing was fetched or applied; `gitops-ctl resume` lets it go on")
+    elif text_at(ready, "status") == "False":
+        say(f"note: {named} is not Ready: {text_at(ready, 'reason')}; `gitops-ctl status` says more", err=True)
 
 
 async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> None:
@@ -110,7 +113,7 @@ async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock
             status = object_at(tree, "status")
             if text_at(status, "lastHandledReconcileAt") == token:
                 say(f"{named} answered")
-                _say_if_suspended(tree, named)
+                _say_unless_ready(tree, named)
                 return
             await clock.sleep(_POLL_S)
     if limit_s:

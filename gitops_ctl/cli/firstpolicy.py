@@ -5,12 +5,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-import pygit2
 import yaml
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.git.settings import setting
 from gitops_ctl.trust.openpgp import CertificateRefused, fingerprint_in
 from gitops_ctl.trust.sshkey import SshFormatError, SshUnsupported, parse_key_line
 
@@ -31,29 +31,24 @@ class NamedKey:
     email: str = ""
 
 
-def key_from_git(config: pygit2.Config) -> NamedKey:
+def key_from_git(directory: Path) -> NamedKey:
     """The person and signing key that git is set up with.
 
     Raises:
         Refused: git has no SSH signing key; an OpenPGP certificate must be exported by the user.
     """
-    key = _setting(config, "user.signingkey").removeprefix("key::")
-    if _setting(config, "gpg.format") != "ssh" or not key:
+    key = setting("user.signingkey", directory=directory).removeprefix("key::")
+    if setting("gpg.format", directory=directory) != "ssh" or not key:
         raise Refused(
             "git is not set up to sign with an SSH key",
             code=ErrorCode.USAGE,
             hint="`git config gpg.format ssh` and `git config user.signingKey FILE.pub`, or give --key NAME=FILE; "
             "for OpenPGP export the certificate with `gpg --armor --export KEY > FILE`",
         )
-    name = re.sub(r"[^a-z0-9]+", "-", _setting(config, "user.name").lower()).strip("-")[:63] or "first-person"
-    return NamedKey(name, key, _setting(config, "user.email"))
-
-
-def _setting(config: pygit2.Config, name: str) -> str:
-    try:
-        return config[name] or ""
-    except KeyError:
-        return ""
+    name = (
+        re.sub(r"[^a-z0-9]+", "-", setting("user.name", directory=directory).lower()).strip("-")[:63] or "first-person"
+    )
+    return NamedKey(name, key, setting("user.email", directory=directory))
 
 
 def read_key(source: str) -> JsonObject:

@@ -56,7 +56,7 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
         people = [NamedKey(*_pair(text, "--key")) for text in keys]
     else:
         with open_checkout(directory) as checkout:
-            people = [key_from_git(checkout.repository.config)]
+            people = [key_from_git(checkout.path)]
     addresses = dict(_pair(text, "--email") for text in emails)
     if strangers := sorted(addresses.keys() - {one.name for one in people}):
         raise click.UsageError(f"--email names {', '.join(strangers)}, who has no key here")

@@ -2,6 +2,7 @@
 
 import json
 import re
+import subprocess
 from pathlib import Path
 from typing import get_args
 
@@ -121,3 +122,15 @@ def test_a_slip_in_the_options_of_init_writes_nothing(
     assert run(["trust", "init", "--key", f"ann={team['ann'].public}", *more, "-C", str(folder)]) != 0
     assert said in capsys.readouterr().err
     assert [one.name for one in folder.iterdir()] == ["file"]
+
+
+def test_the_first_person_is_the_one_that_git_commits_as(
+    tmp_path: Path, team: Team, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    subprocess.run(["git", "init", "-q", str(tmp_path / "repo")], check=True)
+    user = f"[user]\nname = Network Author\nemail = network-author@example.net\nsigningKey = {team['ann'].path}.pub\n"
+    (tmp_path / "settings").write_text(f"{user}[gpg]\nformat = ssh\n")
+    monkeypatch.setenv("GIT_CONFIG_GLOBAL", str(tmp_path / "settings"))
+    assert run(["trust", "init", "-C", str(tmp_path / "repo")]) == 0
+    people = load_policy((tmp_path / "repo" / POLICY_PATH).read_bytes()).people
+    assert {name: one.emails for name, one in people.items()} == {"network-author": {"network-author@example.net"}}
