@@ -94,8 +94,8 @@ class GpgHome:
         shutil.rmtree(self.path, ignore_errors=True)
 
     def run(self, *arguments: str, data: bytes = b"", moment: str | None = None) -> bytes:
-        """gpg's standard output; `moment` (`20250101T000000`) fakes its clock."""
-        clock = ["--faked-system-time", moment] if moment else []
+        """gpg's standard output; `moment` (`20250101T000000`) stops its clock there: a running one would make keys of the future."""
+        clock = ["--faked-system-time", f"{moment}!"] if moment else []
         done = subprocess.run(
             ["gpg", "--homedir", str(self.path), *GPG_UNATTENDED, *clock, *arguments],
             input=data,
@@ -174,7 +174,7 @@ class GpgKey:
 
     def _program(self) -> Path:
         path = self.home.path / f"sign-{self.signing_key}"
-        clock = f"--faked-system-time {self.moment}" if self.moment else ""
+        clock = f"--faked-system-time {self.moment}!" if self.moment else ""
         path.write_text(f"#!/bin/sh\nexec gpg --homedir '{self.home.path}' --batch --no-tty {clock} \"$@\"\n")
         path.chmod(0o700)
         return path

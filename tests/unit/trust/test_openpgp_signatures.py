@@ -121,7 +121,9 @@ def test_a_key_that_expired_before_first_sight_is_an_unknown_signer_although_its
 def test_an_expired_signing_sub_key_is_judged_at_first_sight_too(gpg_home: GpgHome) -> None:
     made = now() - timedelta(days=10)
     key = GpgKey.generate(gpg_home, name="sub-exp", signing_subkey=True, created=gpg_moment(made))
-    gpg_home.run("--quick-set-expire", key.fingerprint, "2d", key.signing_key, moment=gpg_moment(made))
+    gpg_home.run(
+        "--quick-set-expire", key.fingerprint, "2d", key.signing_key, moment=gpg_moment(made + timedelta(minutes=1))
+    )
     ring = ring_of(person("ann", certificate(key)))
     signature = replace(key, moment=gpg_moment(made + timedelta(hours=1))).sign(PAYLOAD)
     assert verdict_on(PAYLOAD, signature, ring, at=made + timedelta(days=1), now=now()) == "Accepted"
@@ -213,11 +215,11 @@ def _signature_of(key: GpgKey) -> bytes:
 @pytest.mark.parametrize("with_subkey", [False, True], ids=["primary key", "sub-key"])
 def test_a_signature_from_before_a_renewal_is_not_called_a_forgery(gpg_home: GpgHome, with_subkey: bool) -> None:
     key = GpgKey.generate(
-        gpg_home, name=f"renewed-{with_subkey}", created="20250101T000000!", signing_subkey=with_subkey
+        gpg_home, name=f"renewed-{with_subkey}", created="20250101T000000", signing_subkey=with_subkey
     )
-    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    signature = replace(key, moment="20250201T000000").sign(PAYLOAD)
     which = ["*"] if with_subkey else []
-    gpg_home.run("--quick-set-expire", key.fingerprint, "50y", *which, moment="20250301T000000!")
+    gpg_home.run("--quick-set-expire", key.fingerprint, "50y", *which, moment="20250301T000000")
     with pytest.raises(SignatureRefused, match="only since 2025-03-01T00:00:00Z, as after a renewal"):
         signer(PAYLOAD, signature, ring_of(person("ann", certificate(key))), at=now())
 
@@ -235,11 +237,11 @@ def ring_with(key: GpgKey, packets: list[object]) -> KeyRing:
 
 @pytest.mark.parametrize("how", ["out of place", "the sub-key once more"])
 def test_the_revocation_of_a_sub_key_counts_however_the_packets_are_ordered(gpg_home: GpgHome, how: str) -> None:
-    key = GpgKey.generate(gpg_home, name=f"retired-{len(how)}", created="20250101T000000!", signing_subkey=True)
-    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    key = GpgKey.generate(gpg_home, name=f"retired-{len(how)}", created="20250101T000000", signing_subkey=True)
+    signature = replace(key, moment="20250201T000000").sign(PAYLOAD)
     before = packets_of(key)
     superseded = b"key 1\nrevkey\ny\n2\n\ny\nsave\n"
-    gpg_home.run("--command-fd=0", "--edit-key", key.fingerprint, data=superseded, moment="20250601T000000!")
+    gpg_home.run("--command-fd=0", "--edit-key", key.fingerprint, data=superseded, moment="20250601T000000")
     after = packets_of(key)
     revocations = [one for one in after if one.signature_type == SignatureType.SubkeyRevocation]
     assert before[3].tag == Tag.PublicSubkey
@@ -257,9 +259,9 @@ def false_binding(issuer: str) -> bytes:
 
 @pytest.mark.parametrize("binding", ["borrowed", "false", "nameless"])
 def test_a_binding_that_its_primary_key_did_not_make_extends_no_sub_key(gpg_home: GpgHome, binding: str) -> None:
-    key = GpgKey.generate(gpg_home, name=f"lapsed-{binding}", created="20250101T000000!", signing_subkey=True)
-    gpg_home.run("--quick-set-expire", key.fingerprint, "60d", "*", moment="20250102T000000!")
-    signature = replace(key, moment="20250201T000000!").sign(PAYLOAD)
+    key = GpgKey.generate(gpg_home, name=f"lapsed-{binding}", created="20250101T000000", signing_subkey=True)
+    gpg_home.run("--quick-set-expire", key.fingerprint, "60d", "*", moment="20250102T000000")
+    signature = replace(key, moment="20250201T000000").sign(PAYLOAD)
     added: object = false_binding(key.fingerprint if binding == "false" else "")
     if binding == "borrowed":
         added = packets_of(GpgKey.generate(gpg_home, name="lender", signing_subkey=True))[-1]
