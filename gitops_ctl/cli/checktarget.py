@@ -11,7 +11,7 @@ import click
 
 from gitops_ctl.documents.tree import has_ignore_name, is_document_name, shown_name
 from gitops_ctl.documents.worktree import is_root, repository_root
-from gitops_ctl.git.untracked import ignored_by_git
+from gitops_ctl.git.program import ignored_by_git
 
 if TYPE_CHECKING:
     import pygit2

@@ -10,7 +10,7 @@ import yaml
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.git.settings import setting
+from gitops_ctl.git.program import setting
 from gitops_ctl.trust.openpgp import CertificateRefused, fingerprint_in
 from gitops_ctl.trust.sshkey import SshFormatError, SshUnsupported, parse_key_line
 

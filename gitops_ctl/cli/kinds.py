@@ -28,7 +28,6 @@ class Kind:
 
 GIT_SOURCE: Final = Kind("GitSource", "gitsources", ("gitsource", "gitsources", "gsrc", "source"))
 SYNC: Final = Kind("Sync", "syncs", ("sync", "syncs", "gsync"))
-INVENTORY: Final = Kind("Inventory", "inventories", ())
 
 
 @dataclass(frozen=True, slots=True)

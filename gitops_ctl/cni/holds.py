@@ -14,6 +14,7 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.holds import HoldQuestion, register_hold
 from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.documents.policymatch import Subject
 from gitops_ctl.documents.shape import Flaw
 
 if TYPE_CHECKING:
@@ -59,8 +60,6 @@ def consent_missing(question: HoldQuestion) -> Flaw | None:
     """Held until consent to the new mode, by a person who may give it, is in the accepted revision."""
     if question.old is None:
         return None
-    from gitops_ctl.documents.policy import Subject  # noqa: PLC0415 - see consent_policy
-
     subject = Subject(question.new, question.old, ICHOR_GROUP, VERSION, "talosclusters")
     for flaw in consent_policy().flaws(subject):
         return Flaw(ErrorCode.CONSENT_MISSING, flaw.message.removeprefix(_prefix()), CONSENT)

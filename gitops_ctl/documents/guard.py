@@ -7,7 +7,8 @@ from typing import Final, Self
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.confined import Confined
-from gitops_ctl.documents.policy import Subject, compile_policies
+from gitops_ctl.documents.policy import compile_policies
+from gitops_ctl.documents.policymatch import Subject
 from gitops_ctl.documents.shape import Flaw
 
 DEADLINE_S: Final = 5.0

@@ -26,8 +26,6 @@ from gitops_ctl.documents.policymatch import Subject, matches, needs_server
 from gitops_ctl.documents.problem import Severity
 from gitops_ctl.documents.shape import Flaw
 
-__all__ = ["Policy", "PolicyEngine", "Subject", "compile_policies"]
-
 _POLICY: Final = "ValidatingAdmissionPolicy"
 _BINDING: Final = "ValidatingAdmissionPolicyBinding"
 _PARAMS: Final = "params"

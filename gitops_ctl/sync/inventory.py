@@ -170,6 +170,11 @@ class Unit:
     owner: OwnerId
 
 
+def shard_name(sync: str, *, number: int) -> str:
+    """Name of the Inventory that holds one shard of the record of a Sync."""
+    return f"{sync}-{number}"
+
+
 class InventoryStore:
     """Reads and writes the shards of one unit, as the manager; the only writer of them."""
 
@@ -179,7 +184,7 @@ class InventoryStore:
         self._collection = f"/apis/{GROUP}/{VERSION}/namespaces/{unit.namespace}/inventories"
 
     def _name(self, number: int) -> str:
-        return f"{self._unit.name}-{number}"
+        return shard_name(self._unit.name, number=number)
 
     async def load(self, *, least: int = 0) -> Record:
         """The stored record; empty when there is none.  `least`: so many shards there were; one that is gone is empty.

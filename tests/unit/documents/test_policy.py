@@ -10,7 +10,8 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.documents.expressions import EvaluationError, compile_condition, compile_expression
 from gitops_ctl.documents.guard import PolicyGuard
-from gitops_ctl.documents.policy import Subject, compile_policies
+from gitops_ctl.documents.policy import compile_policies
+from gitops_ctl.documents.policymatch import Subject
 from gitops_ctl.documents.schema import SchemaCatalog
 
 
