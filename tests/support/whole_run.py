@@ -16,6 +16,7 @@ import signal
 import sys
 import tempfile
 from collections.abc import Callable, Coroutine, Generator
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -224,6 +225,10 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     # Workers keep the cores busy: the threads of a Go server would only spin for each other.  A build keeps all of them.
     if getattr(session.config, "workerinput", {}).get(_WARM):
         os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
+    # Who is woken waits until the one that runs is done: a tenth less CPU, where dozens of processes talk to each other on few cores.
+    if hasattr(session.config, "workerinput"):
+        with suppress(OSError):
+            os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
     # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
     is_whole = (session.config.option.markexpr, session.config.getoption("dist", None)) == ("not soak", "loadfile")
     if is_whole and "TMPDIR" not in os.environ and _has_room_in_memory():
