@@ -1,11 +1,13 @@
-"""Twelve switches are upgraded as a person sees it: `gitops-ctl demo rollout`, with the real manager and the real device workers.
+"""Switches are upgraded as a person sees it: `gitops-ctl demo rollout`, with the real manager and the real device workers.
 
 What must be shown of single parts is shown in tests/peers and tests/simulation; here it is the story, its end, and what is left of it.
+Every day it is told with five switches, and by `make soak` with all twelve.
 """
 
 import json
 import signal
 from collections.abc import Iterator
+from dataclasses import dataclass
 from itertools import pairwise
 
 import pytest
@@ -20,19 +22,33 @@ pytestmark = [
     pytest.mark.timeout(900),
 ]
 
+
+@dataclass(frozen=True)
+class Fleet:
+    """How a demo is started, its switches, those of the risk group, and what it calls them."""
+
+    options: tuple[str, ...]
+    switches: str
+    voice: str
+    called: str
+
+
+SMALL = Fleet(("--small",), "a1 a2 a3 b1 b3", "a3 b3", "five switches in two zones")
+WHOLE = Fleet((), "a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4", "twelve switches in three zones")
+
 STORY = (
-    "1. Git describes twelve switches in three zones",
+    "1. Git describes {called}",
     "every switch is healthy",
-    "12 devices to 17.18.03 by Reload: 2 canaries first, then 10 more after a resume.",
+    "{count} devices to 17.18.03 by Reload: 2 canaries first, then {rest} more after a resume.",
     "the plan is frozen",
     "a pull request for rollout-approval/campus/to-17-18-03 is open",
-    "Risk group voice: access-a3, access-a4, access-b3, access-b4, access-c3, access-c4",
+    "Risk group voice: {voice}",
     "preflight Passed",
     "+    planHash: sha256:",
     "switches that got a changing call for 17.18.03: none",
     "change-approver: Merge pull request #1",
     "the exact plan is approved",
-    "CanariesPassed: 2 of 2 canaries succeeded; 10 more wait for a control revision above 0.",
+    "CanariesPassed: 2 of 2 canaries succeeded; {rest} more wait for a control revision above 0.",
     "switches that got a changing call for 17.18.03: access-a1, access-b1\n",
     "This resumes campus/to-17-18-03, with control revision 1.",
     "network-author: Let to-17-18-03 go on",
@@ -47,25 +63,37 @@ STORY = (
 """Lines of the story, in their order."""
 
 
+@pytest.fixture(
+    scope="module", params=[pytest.param(SMALL, id="5"), pytest.param(WHOLE, id="12", marks=pytest.mark.soak)]
+)
+def fleet(request: pytest.FixtureRequest) -> Fleet:
+    return request.param
+
+
 @pytest.fixture(scope="module")
-def told(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Demo]:
-    with kept_demo(tmp_path_factory.mktemp("rollout"), name="rollout") as demo:
+def told(tmp_path_factory: pytest.TempPathFactory, fleet: Fleet) -> Iterator[Demo]:
+    with kept_demo(tmp_path_factory.mktemp("rollout"), *fleet.options, name="rollout") as demo:
         demo.until_over(timeout_s=800)
         yield demo
 
 
-def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(told: Demo) -> None:
-    assert_told(told.told, STORY)
+def test_switches_are_upgraded_by_signed_commits_and_a_failure_stops_the_rest(told: Demo, fleet: Fleet) -> None:
+    count, voice = len(fleet.switches.split()), ", ".join(f"access-{name}" for name in fleet.voice.split())
+    story = (line.format(called=fleet.called, count=count, rest=count - 2, voice=voice) for line in STORY)
+    assert_told(told.told, story)
 
 
-def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(told: Demo) -> None:
+def test_by_the_records_of_the_switches_nothing_came_twice_and_budgets_held(told: Demo, fleet: Fleet) -> None:
     files = (told.home / "switches").glob("access-*.json")
     kept = {file.stem.removeprefix("access-"): json.loads(file.read_bytes()) for file in files}
-    assert [one["gnoi"]["violations"] for one in kept.values()] == [[]] * 12
+    assert {name: one["gnoi"]["violations"] for name, one in kept.items()} == {
+        name: [] for name in fleet.switches.split()
+    }
     busy = {name: (one["mutations"][0]["at"], one["commits"][0]["at"]) for name, one in kept.items()}
     assert max(sum(begin <= at < end for begin, end in busy.values()) for at, _ in busy.values()) == 2
-    for one_at_a_time in ("a1 a2 a3 a4", "b1 b2 b3 b4", "c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4"):
-        spans = sorted(busy[name] for name in one_at_a_time.split())
+    zones = [[name for name in kept if name.startswith(zone)] for zone in "abc"]
+    for one_at_a_time in (*zones, fleet.voice.split()):
+        spans = sorted(busy[name] for name in one_at_a_time)
         assert all(end < begin for (_, end), (begin, _) in pairwise(spans)), one_at_a_time
 
 

@@ -60,12 +60,13 @@ def topology(*, keep: bool) -> None:
 
 @demo.command()
 @_keep
-def rollout(*, keep: bool) -> None:
+@click.option("--small", is_flag=True, help="Tell the same story with five switches, which is over sooner.")
+def rollout(*, keep: bool, small: bool) -> None:
     """Upgrade twelve switches by signed commits, canaries first; then one that fails stops another rollout.
 
     Kubernetes, Gitea, manager and device workers are real; switches are played by stand-ins, so it needs a checkout.
     """
-    asyncio.run(play("demo rollout", rollout_world, RolloutStory, keep=keep, say=_tell))
+    asyncio.run(play("demo rollout", partial(rollout_world, small=small), RolloutStory, keep=keep, say=_tell))
 
 
 def _tell(text: str) -> None:

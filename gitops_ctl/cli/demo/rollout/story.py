@@ -21,6 +21,8 @@ from gitops_ctl.fleet.node import node_of
 from gitops_ctl.rollout.proposals.wanted import APPROVAL
 
 _CANARIES: Final = ("access-a1", "access-b1")
+_IN_WORDS: Final = {12: ("twelve", "three"), 5: ("five", "two")}
+"""Switches and zones of the two fleets."""
 
 
 class RolloutStory:
@@ -32,13 +34,17 @@ class RolloutStory:
         self._calls_before: Mapping[str, int] = {}
 
     def __iter__(self) -> Iterator[Step]:
-        yield "Git describes twelve switches in three zones; each gets its Node and is found healthy", self.described
+        count, zones = _IN_WORDS[len(self._world.switches.ports)]
+        yield (
+            f"Git describes {count} switches in {zones} zones; each gets its Node and is found healthy",
+            self.described,
+        )
         yield f"A network author asks for version {FIRST.version}, by a signed commit", self.asked
         yield "The switches are checked, read-only; the controller opens a pull request with the plan", self.proposed
         yield "Somebody else approves its exact hash, by a signed merge", self.approved
         yield "Two canaries go first, in two zones; then the rollout pauses", self.canaries
         yield "A signed resume lets the others go, as far as budgets and the risk group allow", self.resumed
-        yield "All twelve run the new version", self.succeeded
+        yield f"All {count} run the new version", self.succeeded
         yield "The next version is asked for and approved: one switch at a time, and no pause", self.again
         yield f"After the canaries {FAILING} does not come up with it: the rest is fenced", self.failed
 
@@ -78,7 +84,7 @@ class RolloutStory:
 
     async def succeeded(self) -> None:
         world = self._world
-        for count in (6, 8, 10):
+        for count in range(6, len(world.switches.ports), 2):
             await self._until_succeeded(count)
         await world.until("the rollout has succeeded", self._has_succeeded)
         versions = set(world.switches.versions().values())

@@ -33,6 +33,8 @@ from gitops_ctl.local.talosmachines import find_checkout
 
 FAILING: Final = "access-a2"
 """The switch that does not boot the second image."""
+FEW: Final = ("access-a1", "access-a2", "access-a3", "access-b1", "access-b3")
+"""The fewest that tell the same story: the canaries, the one that fails, and two of the risk group in different zones."""
 _NODE: Final = "host-1"
 _ALLOW: Final = "--image-source-allow=127.0.0.0/8"
 _MANAGER: Final = ("--managed-topology", "--worker-image=gitops-ctl:demo", _ALLOW)
@@ -60,9 +62,10 @@ class RolloutWorld(ForgeWorld):
         return (await self.client.list_all(_DEVICES)).items
 
 
-async def rollout_world(stage: Stage) -> RolloutWorld:
-    """Start everything, with the fleet signed and pushed."""
-    world = await rollout_site(stage, example_switches({FAILING: (SECOND.image.version,)}))
+async def rollout_world(stage: Stage, *, small: bool) -> RolloutWorld:
+    """Start everything, with the fleet signed and pushed; a `small` one has only `FEW`."""
+    fleet = example_switches({FAILING: (SECOND.image.version,)})
+    world = await rollout_site(stage, [one for one in fleet if one.name in FEW or not small])
     stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
     manager = LocalManager(rollout_manager(world.cluster), clock=stage.clock, on_change=lambda _pid, _exit: None)
     stage.stack.push_async_callback(manager.stop)
