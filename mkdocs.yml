@@ -37,6 +37,7 @@ nav:
   - 'Tutorial: rollout': tutorial-rollout.md
   - How to:
       - howto/first-repository.md
+      - howto/image.md
       - howto/refused-commit.md
       - howto/merge-at-a-forge.md
       - howto/allow-a-prune.md

@@ -1,4 +1,4 @@
-# Where the image is; the tag is that of the release unless another one is given.
+# Where the image is that you built from the Containerfile; the tag is that of the release unless another one is given.
 image:
   repository: gitops-ctl
   tag: ""

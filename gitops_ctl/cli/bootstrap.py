@@ -32,9 +32,11 @@ from gitops_ctl.cli.installing import (
     Tenant,
     applier_rights,
     git_source,
+    installed_image,
     planned,
     required_rules,
     sync_document,
+    with_image,
     write,
 )
 from gitops_ctl.cli.introduce import Introduction, Remote, introduced
@@ -66,6 +68,7 @@ class Wish:
     expect_commit: str
     expect_digest: str
     install: bool
+    image: str
     confirmed: bool
     given: frozenset[str]
 
@@ -91,6 +94,11 @@ class Wish:
 @click.option("--expect-digest", default="", help="End when the policy has another digest; for scripts.")
 @click.option("--yes", is_flag=True, help="Do not ask; needs both --expect options.")
 @click.option("--no-install", is_flag=True, help="Leave out definitions and manager: the chart brings them.")
+@click.option(
+    "--image",
+    default="",
+    help="Of the manager, built from the Containerfile; one that is installed stays when left out.",
+)
 @click.option("--kubeconfig", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--context", help="Context of the kubeconfig.")
 def bootstrap(**options: object) -> None:
@@ -131,9 +139,20 @@ def _wish(options: Mapping[str, object], *, given: frozenset[str] = frozenset())
         expect_commit=_text(options, "expect_commit"),
         expect_digest=_text(options, "expect_digest"),
         install=not options["no_install"],
+        image=_image(options),
         confirmed=bool(options["yes"]),
         given=given,
     )
+
+
+def _image(options: Mapping[str, object]) -> str:
+    image = _text(options, "image")
+    if image and options["no_install"]:
+        raise Refused("--image and --no-install exclude each other", code=ErrorCode.USAGE, hint="give one of them")
+    if not re.fullmatch(r"[\w.:/@\[\]-]*", image, re.ASCII) or "://" in image:
+        hint = "write it as registry.example.net/gitops-ctl:TAG"
+        raise Refused("--image is no name of an image", code=ErrorCode.USAGE, hint=hint)
+    return image
 
 
 def _remote(options: Mapping[str, object], secret: Mapping[str, str]) -> Remote:
@@ -233,7 +252,8 @@ async def _bootstrap(wish: Wish) -> None:
             rules = _rules_for(root, path=tenant.path)
             mapper = Mapper(client)
             if wish.install:
-                await _install(client, mapper, wish=wish, objects=product_objects(), manager=PRODUCT_MANAGER)
+                product = await _product(client, image=wish.image)
+                await _install(client, mapper, wish=wish, objects=product, manager=PRODUCT_MANAGER)
                 await established(client, mapper)
             await _install(client, mapper, wish=wish, objects=objects, manager=TENANT_MANAGER)
     if has_sync(present, given=wish.given):
@@ -243,6 +263,17 @@ async def _bootstrap(wish: Wish) -> None:
             "",
             f"GitSource {tenant.namespace}/{tenant.source} is pinned.  It has no Sync of its name; --path makes one.",
         )
+
+
+async def _product(client: KubeClient, *, image: str) -> list[JsonObject]:
+    """The objects of this release, with the image that is named, else with the one that is installed."""
+    image = image or await installed_image(client)
+    if not image:
+        say(
+            "warning: no image is published: the manager starts only on nodes that have one; name yours by --image",
+            err=True,
+        )
+    return [with_image(tree, image) if image else tree for tree in product_objects()]
 
 
 async def _present(client: KubeClient, wish: Wish) -> Present:

@@ -1,6 +1,6 @@
 """What bootstrap puts into a cluster for one tenant (gitops.md, section 23.1).
 
-Pure but for `planned` and `write`: the objects are values, so that a person sees them before anything is sent.  Nothing gives
+Pure but for what takes a client: the objects are values, so that a person sees them before anything is sent.  Nothing gives
 the ServiceAccount of the Sync any right: what its documents need is printed and granted by whoever may grant it.
 """
 
@@ -12,7 +12,7 @@ from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, SYSTEM_NAMESPA
 from gitops_ctl.cli.comparison import differing
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.product import MANAGER_ACCOUNT, put
@@ -24,6 +24,7 @@ TENANT_MANAGER = "gitops-ctl-bootstrap"
 ADMISSION = "gitops-ctl-admission"
 _ADMISSION_PATH = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/configmaps/{ADMISSION}"
 _ADMISSION_ID = ObjectId("", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION)
+_MANAGER_PATH = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/gitops-ctl-manager"
 _SYNC_ACCOUNTS = "syncAccounts"
 _TRIES = 10
 _RBAC = "rbac.authorization.k8s.io"
@@ -184,6 +185,23 @@ class Planned:
         """For people; values of Secrets are never shown."""
         head = f"{'create' if self.before is None else 'change'}  {self.id}"
         return [head, *(f"          {line}" for line in rendered(self.changes))]
+
+
+def with_image(tree: JsonObject, image: str) -> JsonObject:
+    """The Deployment of the manager with that image; any other object as it is."""
+    if text_at(tree, "kind") != "Deployment":
+        return tree
+    spec = object_at(tree, "spec")
+    template = object_at(spec, "template")
+    pod = object_at(template, "spec")
+    containers: list[JsonValue] = [{**one, "image": image} for one in objects_at(pod, "containers")]
+    return {**tree, "spec": {**spec, "template": {**template, "spec": {**pod, "containers": containers}}}}
+
+
+async def installed_image(client: KubeClient) -> str:
+    """That of the manager in the cluster; empty where there is none."""
+    containers = objects_at(await client.find(_MANAGER_PATH) or EMPTY, "spec", "template", "spec", "containers")
+    return next((text_at(one, "image") for one in containers if text_at(one, "name") == "manager"), "")
 
 
 async def planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, manager: str) -> Planned:

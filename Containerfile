@@ -1,0 +1,16 @@
+# The one image of manager and workers, with the packages of uv.lock:
+#   docker build --file Containerfile --tag registry.example.net/gitops-ctl:0.1.0 .
+ARG PYTHON_IMAGE=python:3.11-slim
+
+FROM ${PYTHON_IMAGE} AS build
+RUN python -m pip install --no-cache-dir uv==0.13.9
+COPY . /source
+# The root file system of a pod is read-only: what is not compiled here is compiled at each start of a process.
+RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
+    uv sync --project /source --frozen --no-default-groups --no-editable --compile-bytecode --link-mode copy
+
+FROM ${PYTHON_IMAGE}
+COPY --from=build /opt/gitops-ctl /opt/gitops-ctl
+ENV HOME=/tmp
+USER 65532:65532
+ENTRYPOINT ["/opt/gitops-ctl/bin/gitops-ctl"]
