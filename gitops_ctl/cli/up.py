@@ -65,11 +65,12 @@ def up(  # noqa: PLR0913 - each is an option
     """Start Kubernetes and the manager of gitops-ctl on this machine and print the kubeconfig.
 
     Takes the first that works: the cluster of --kubeconfig, the programs in KUBEBUILDER_ASSETS, a kind cluster when a container
-    engine answers, or programs that are built once from Go modules (about ten minutes on two cores).  Into a cluster that is named,
-    and into kind, nothing is installed: `gitops-ctl bootstrap` does that.
+    engine answers, or programs that are built once from Go modules (about ten minutes on two cores).  Into a cluster that is named
+    nothing is installed: `gitops-ctl bootstrap` does that.  With --audit, --nodes, --forge or --foreground kind is passed over.
     """
-    if (forge or foreground) and (kubeconfig is not None or provider == Provider.KIND.value):
-        raise click.UsageError(f"{'--forge' if forge else '--foreground'} needs a system that is made of processes")
+    asked = {"--forge": forge, "--foreground": foreground, "--audit": audit, "--nodes": nodes}
+    if (option := next(filter(asked.get, asked), "")) and (kubeconfig is not None or provider == Provider.KIND.value):
+        raise click.UsageError(f"{option} needs a system that is made of processes")
     if context and kubeconfig is None:
         raise click.UsageError("--context needs --kubeconfig")
     request = Request(

@@ -5,8 +5,6 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.local.build import Builder
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.recipes import CONTROL_PLANE
@@ -27,34 +25,31 @@ class Binaries:
 
 
 def from_assets(environment: Mapping[str, str] = os.environ) -> Binaries | None:
-    """The programs in the folder that `KUBEBUILDER_ASSETS` names, None when it names none.
+    """The programs in the folder that `KUBEBUILDER_ASSETS` names; None when it names none, or one that lacks any of them.
 
-    Raises:
-        BlockedError: a program is not in that folder (TOOL_MISSING).  Nothing else is taken in its place: whoever set the
-            variable wants these programs and no others.
+    That of envtest has no controller-manager and no scheduler, and ours would be of another release than its API server.
     """
     folder = environment.get(ASSETS_VARIABLE, "")
-    if not folder:
+    if not folder or _absent_in(folder):
         return None
-    paths = {name: Path(folder).absolute() / name for name in PROGRAMS}
-    absent = [name for name, path in paths.items() if not os.access(path, os.X_OK)]
-    if absent:
-        raise BlockedError(
-            f"{ASSETS_VARIABLE} lacks {', '.join(absent)}",
-            code=ErrorCode.TOOL_MISSING,
-            subject=folder,
-            hint=f"add the programs to the folder, or unset {ASSETS_VARIABLE} to have all of them built",
-        )
-    return _binaries(paths)
+    return _binaries({name: Path(folder).absolute() / name for name in PROGRAMS})
 
 
 async def find_binaries(*, progress: Progress) -> Binaries:
     """The programs of `KUBEBUILDER_ASSETS`, else ours from the cache, built first where they are missing.
 
     Raises:
-        GitopsError: as `from_assets` and `Builder.programs`.
+        GitopsError: as `Builder.programs`.
     """
-    return from_assets() or _binaries(await Builder(progress=progress).programs(CONTROL_PLANE))
+    if found := from_assets():
+        return found
+    if folder := os.environ.get(ASSETS_VARIABLE):
+        progress.update(f"{ASSETS_VARIABLE} is not used: {folder} lacks {', '.join(_absent_in(folder))}")
+    return _binaries(await Builder(progress=progress).programs(CONTROL_PLANE))
+
+
+def _absent_in(folder: str) -> list[str]:
+    return [name for name in PROGRAMS if not os.access(Path(folder) / name, os.X_OK)]
 
 
 def _binaries(paths: Mapping[str, Path]) -> Binaries:

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.local.state import SystemFolder, SystemState
 
 CLUSTER_NAME = "gitops-ctl"
 _ENGINES = ("docker", "podman", "nerdctl")
@@ -23,6 +24,11 @@ async def find_kind() -> Path | None:
         if found is not None and await _engine_answers(found):
             return Path(program)
     return None
+
+
+def kind_state(folder: SystemFolder) -> SystemState:
+    """The record of a cluster beside which nothing of ours runs."""
+    return SystemState(kind="kind", url="", kubeconfig=str(folder.admin_kubeconfig), version="", supervisor=0, pids={})
 
 
 async def create_cluster(kind: Path, *, kubeconfig: Path) -> None:

@@ -8,6 +8,7 @@ import asyncio
 import sys
 from collections.abc import Callable
 from contextlib import suppress
+from pathlib import Path
 from typing import Final
 
 import yaml
@@ -94,10 +95,15 @@ async def install_as_admin(folder: SystemFolder, *, url: str, clock: Clock) -> N
 
 
 def manager_process(folder: SystemFolder, *, url: str, clock: Clock) -> ProcessSpec:
-    """The manager with a kubeconfig of its own.  Repositories of this machine may be sources, since it is one machine."""
+    """The manager, with a certificate of the control plane in that folder."""
     account = f"system:serviceaccount:{SYSTEM_NAMESPACE}:{MANAGER_ACCOUNT}"
     groups = ("system:serviceaccounts", f"system:serviceaccounts:{SYSTEM_NAMESPACE}", "system:authenticated")
     kubeconfig = issue_kubeconfig(folder, "manager", server=url, user=account, groups=groups, clock=clock)
+    return manager_with(folder, kubeconfig)
+
+
+def manager_with(folder: SystemFolder, kubeconfig: Path) -> ProcessSpec:
+    """The manager with that identity.  Repositories of this machine may be sources, since it is one machine."""
     options = (
         *(f"--kubeconfig={kubeconfig}", f"--cache-dir={folder.path / 'cache'}"),
         *("--allow-file-urls", "--metrics-address=127.0.0.1:0"),

@@ -20,7 +20,7 @@ import os
 import shutil
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import IO
 
@@ -98,11 +98,13 @@ class SystemFolder:
         write_private(self._ports, json.dumps(ports).encode())
 
     def state(self) -> SystemState | None:
-        """What is up, None when nothing is.  A record that a killed supervisor left behind does not count."""
+        """What is up, None when nothing is.  Of what a supervisor ran nothing outlives it, whatever the record says."""
         with suppress(OSError, ValueError, TypeError):
             state = SystemState(**json.loads(self._system.read_bytes()))
-            if state.kind != "processes" or self.is_held():
+            if state.kind == "external" or self.is_held():
                 return state
+            if state.kind == "kind":
+                return replace(state, supervisor=0, manager=0)
         return None
 
     def write_state(self, state: SystemState) -> None:

@@ -1,4 +1,4 @@
-"""The process behind `gitops-ctl up`: runs one control plane, and ends with it.
+"""The process behind `gitops-ctl up`: runs one control plane and ends with it, or only the manager beside a cluster of kind.
 
 Run as `python -m gitops_ctl.local.supervisor` with a JSON job as its only argument.  It stops everything when it gets SIGTERM or
 SIGINT, when a component ends by itself, and when the process that the job names as its owner is gone; a manager that ends by itself is
@@ -30,6 +30,7 @@ from gitops_ctl.local.state import SystemFolder, SystemState
 from gitops_ctl.local.supervise import Exit, log_tail
 
 if TYPE_CHECKING:
+    from gitops_ctl.local.kindmanager import KindManager
     from gitops_ctl.local.product import LocalManager
 
 _POLL_S = 0.05
@@ -40,13 +41,14 @@ class Job:
     """What to run.
 
     Attributes:
+        binaries: None where kind has made the cluster.
         owner: process id whose end also ends the system, 0 for none.
         manager: install the product and run its manager.
         forge: run a Gitea beside it.
     """
 
     directory: Path
-    binaries: Binaries
+    binaries: Binaries | None
     options: Options
     owner: int = 0
     kwok: Kwok | None = None
@@ -59,7 +61,8 @@ class Job:
     @staticmethod
     def from_json(text: str) -> "Job":
         tree = json.loads(text)
-        binaries = Binaries(**{name: Path(path) for name, path in tree["binaries"].items()})
+        paths = tree["binaries"]
+        binaries = paths and Binaries(**{name: Path(path) for name, path in paths.items()})
         played = tree["kwok"]
         kwok = played and Kwok(Path(played["program"]), tuple(map(Path, played["stages"])))
         named = tree["forge"]
@@ -80,7 +83,7 @@ async def supervise(job: Job, *, clock: Clock) -> str:
     """
     folder = SystemFolder(job.directory)
     with folder.held():
-        system = _System(job, folder, clock)
+        system = _system_of(job, folder, clock)
         ends = [
             asyncio.create_task(asked_to_end().wait(), name="signal"),
             asyncio.create_task(_gone(job.owner), name="owner"),
@@ -94,7 +97,7 @@ async def supervise(job: Job, *, clock: Clock) -> str:
                 await asyncio.gather(start, return_exceptions=True)
                 return ""
             start.result()
-            _log(clock, "ready at", system.plane.url)
+            _log(clock, "ready at", system.url)
             exit_ = asyncio.create_task(system.first_exit())
             await _first(exit_, *ends)
             if not exit_.done():
@@ -104,23 +107,36 @@ async def supervise(job: Job, *, clock: Clock) -> str:
             folder.write_failure(reason)
             return reason
         finally:
-            folder.clear_state()
             await system.stop()
             for task in ends:
                 task.cancel()
 
 
+def _system_of(job: Job, folder: SystemFolder, clock: Clock) -> "_System | KindManager":
+    if job.binaries is not None:
+        return _System(job, job.binaries, folder, clock)
+    # With the official client's configuration, which takes half a second to import.
+    from gitops_ctl.local.kindmanager import KindManager  # noqa: PLC0415
+
+    return KindManager(folder, clock=clock)
+
+
 class _System:
     """The control plane, and the forge and the manager when the job has them."""
 
-    def __init__(self, job: Job, folder: SystemFolder, clock: Clock) -> None:
-        self.plane = ControlPlane(job.binaries, job.directory, options=job.options, kwok=job.kwok, clock=clock)
+    def __init__(self, job: Job, binaries: Binaries, folder: SystemFolder, clock: Clock) -> None:
+        self._kubectl = binaries.kubectl
+        self.plane = ControlPlane(binaries, job.directory, options=job.options, kwok=job.kwok, clock=clock)
         self._job = job
         self._folder = folder
         self._clock = clock
         self._forge = GiteaServer(job.forge, folder.forge, clock=clock) if job.forge else None
         self._manager: LocalManager | None = None
         self._takes_writes = True
+
+    @property
+    def url(self) -> str:
+        return self.plane.url
 
     async def start(self) -> None:
         """Start everything and write down what runs.
@@ -163,6 +179,7 @@ class _System:
 
     async def stop(self) -> None:
         """The manager first, so that it can release its Lease.  Nobody gets time for last writes that nothing would take."""
+        self._folder.clear_state()
         if self._manager is not None:
             await self._manager.stop(graceful=self._takes_writes)
         if self._forge is not None:
@@ -170,7 +187,7 @@ class _System:
         await self.plane.stop(graceful=self._takes_writes)
 
     def _state(self, *, manager: int) -> SystemState:
-        state = replace(_state(self._job, self.plane), manager=manager)
+        state = replace(_state(self._job, self.plane), kubectl=str(self._kubectl), manager=manager)
         if self._forge is None:
             return state
         return replace(state, forge=self._forge.url, pids={**state.pids, **self._forge.pids})
@@ -270,7 +287,6 @@ def _state(job: Job, plane: ControlPlane) -> SystemState:
         version=KUBERNETES.version,
         supervisor=os.getpid(),
         pids=dict(plane.pids),
-        kubectl=str(job.binaries.kubectl),
         audit_log=str(plane.folder.logs / "audit.log") if job.options.audit else "",
     )
 

@@ -14,10 +14,10 @@ from pathlib import Path
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
-from gitops_ctl.local.binaries import ASSETS_VARIABLE, find_binaries
+from gitops_ctl.local.binaries import find_binaries, from_assets
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import find_gitea
-from gitops_ctl.local.kind import create_cluster, delete_cluster, find_kind
+from gitops_ctl.local.kind import create_cluster, delete_cluster, find_kind, kind_state
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.state import SystemFolder, SystemState
@@ -38,8 +38,8 @@ class Provider(enum.Enum):
 class Request:
     """What a person asked for.  `kubeconfig` names an existing cluster and leaves nothing else to choose.
 
-    With `manager` the product is installed and its manager runs beside the components, with `forge` a Gitea does; only where the
-    system is made of processes.
+    With `manager` the product is installed and its manager runs as a process of this machine, unless the cluster is a named one.
+    Only a system of processes can have a `forge`, a Gitea beside it, simulated Nodes and an audit log.
     Such a system ends with the process `owner`, also when that is killed; 0 lets it outlive everybody.
     """
 
@@ -53,12 +53,17 @@ class Request:
     owner: int = 0
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
+    @property
+    def needs_processes(self) -> bool:
+        """Whether it asks for what no other cluster has."""
+        return self.forge or self.options.audit or self.options.nodes > 0
+
 
 async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> SystemState:
     """The system, ready; its processes go on in the background.
 
     Raises:
-        GitopsError: what is needed is short or missing, or it did not start; nothing is left running.
+        GitopsError: what is needed is short or missing, or it did not start; nothing is left running but a cluster of kind.
     """
     folder = SystemFolder(request.directory)
     folder.create()
@@ -68,13 +73,12 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
         state = await _external(request, request.kubeconfig, clock=clock)
     elif state is not None and state.kind != "external":
         _require_forge(request, folder, state)
-        return state
+        if state.supervisor:
+            return state
     elif kind := await _kind(request):
         progress.update("creating a kind cluster; the first time its image is downloaded")
         await create_cluster(kind, kubeconfig=folder.admin_kubeconfig)
-        state = SystemState(
-            kind="kind", url="", kubeconfig=str(folder.admin_kubeconfig), version="", supervisor=0, pids={}
-        )
+        state = kind_state(folder)
     else:
         if reason := folder.last_failure():
             progress.update(f"the last run ended by itself: {reason}")
@@ -82,7 +86,11 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
         progress.update("starting the control plane")
         return await start_supervisor(job, clock=clock)
     folder.write_state(state)
-    return state
+    if state.kind != "kind" or not request.manager:
+        return state
+    progress.update("installing gitops-ctl")
+    job = Job(folder.path.absolute(), None, request.options, owner=request.owner, manager=True)
+    return await start_supervisor(job, clock=clock)
 
 
 async def run_in_foreground(request: Request, *, progress: Progress, clock: Clock) -> str:
@@ -141,7 +149,7 @@ async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
 
 async def _settled(folder: SystemFolder, *, progress: Progress, clock: Clock) -> SystemState | None:
     """What is up, after another process that is starting or stopping it has done so."""
-    while (state := folder.state()) is None and folder.is_held():
+    while not ((state := folder.state()) and state.supervisor) and folder.is_held():
         progress.update("waiting for another process that starts or stops this system")
         await clock.sleep(_POLL_S)
     return state
@@ -150,7 +158,7 @@ async def _settled(folder: SystemFolder, *, progress: Progress, clock: Clock) ->
 async def _kind(request: Request) -> Path | None:
     if request.provider is Provider.PROCESSES:
         return None
-    if request.provider is Provider.AUTO and (request.forge or request.environment.get(ASSETS_VARIABLE)):
+    if request.provider is Provider.AUTO and (request.needs_processes or from_assets(request.environment)):
         return None
     found = await find_kind()
     if found is None and request.provider is Provider.KIND:

@@ -3,17 +3,21 @@
 In scope: the choice, and the command lines given to `kind` (a stand-in that writes down what it gets).  Out of scope: real clusters.
 """
 
-import os
+import io
 from pathlib import Path
+from unittest.mock import AsyncMock
 
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import BlockedError, TerminalError
-from gitops_ctl.local.binaries import ASSETS_VARIABLE, PROGRAMS
+from gitops_ctl.local.binaries import ASSETS_VARIABLE, PROGRAMS, find_binaries
+from gitops_ctl.local.build import Builder
+from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.kind import find_kind
+from gitops_ctl.local.progress import LineProgress
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.system import Provider, Request, bring_up, job_for, take_down
+from gitops_ctl.local.system import Provider, Request, _kind, bring_up, job_for, take_down
 
 _KIND = """#!/bin/sh
 echo "$@" >> "{folder}/calls"
@@ -110,13 +114,23 @@ async def test_what_kind_says_when_it_refuses_reaches_the_person(programs: FakeP
     assert SystemFolder(tmp_path / "system").state() is None
 
 
-async def test_assets_come_before_kind(programs: FakePrograms, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_assets_come_before_kind_when_they_are_complete(programs: FakePrograms, tmp_path: Path) -> None:
     programs.add_engine("docker", answers=True)
     programs.add_kind()
-    monkeypatch.setenv("KUBEBUILDER_ASSETS", str(tmp_path / "assets"))
-    request = Request(tmp_path / "system", environment=dict(os.environ))
-    with pytest.raises(BlockedError, match="KUBEBUILDER_ASSETS lacks etcd"):
-        await bring_up(request, progress=Silent(), clock=SystemClock())
+    request = Request(tmp_path / "system", environment={ASSETS_VARIABLE: str(tmp_path)})
+    for name in PROGRAMS:
+        assert await _kind(request) == programs.folder / "kind"
+        (tmp_path / name).touch(mode=0o755)
+    assert await _kind(request) is None
+
+
+@pytest.mark.parametrize("options", [Options(audit=True), Options(nodes=1)])
+async def test_kind_is_passed_over_for_what_it_does_not_have(
+    programs: FakePrograms, tmp_path: Path, options: Options
+) -> None:
+    programs.add_engine("docker", answers=True)
+    programs.add_kind()
+    assert await _kind(Request(tmp_path / "system", options=options, environment={})) is None
 
 
 async def test_kind_that_was_asked_for_and_is_not_there_is_an_error(programs: FakePrograms, tmp_path: Path) -> None:
@@ -134,3 +148,13 @@ async def test_down_says_so_when_kind_is_gone(
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(BlockedError, match="made with kind, which is not installed any more"):
         await take_down(SystemFolder(tmp_path / "system"), purge=False)
+
+
+async def test_assets_of_envtest_are_passed_over_with_a_word(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("etcd", "kube-apiserver", "kubectl"):
+        (tmp_path / name).touch(0o755)
+    monkeypatch.setenv(ASSETS_VARIABLE, str(tmp_path))
+    monkeypatch.setattr(Builder, "programs", AsyncMock(return_value={name: Path("built", name) for name in PROGRAMS}))
+    said = io.StringIO()
+    assert (await find_binaries(progress=LineProgress(said))).etcd == Path("built/etcd")
+    assert f"is not used: {tmp_path} lacks kube-controller-manager, kube-scheduler" in said.getvalue()

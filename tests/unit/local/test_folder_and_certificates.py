@@ -105,12 +105,10 @@ def test_ports_of_the_last_start_are_preferred_and_a_taken_one_is_replaced() -> 
     assert second != ports[0]
 
 
-def test_assets_that_lack_a_program_are_refused_by_name(tmp_path: Path) -> None:
+def test_assets_that_lack_a_program_are_not_taken(tmp_path: Path) -> None:
     for name in PROGRAMS[:-2]:
         (tmp_path / name).touch(0o755)
-    with pytest.raises(BlockedError) as caught:
-        from_assets({"KUBEBUILDER_ASSETS": str(tmp_path)})
-    assert caught.value.message == "KUBEBUILDER_ASSETS lacks kube-scheduler, kubectl"
+    assert from_assets({"KUBEBUILDER_ASSETS": str(tmp_path)}) is None
     for name in PROGRAMS:
         (tmp_path / name).touch(0o755)
     found = from_assets({"KUBEBUILDER_ASSETS": str(tmp_path)})

@@ -1,0 +1,77 @@
+"""The product beside a `kind` cluster: installed into it, with its manager as a process of this machine, so that no image is needed."""
+
+import asyncio
+import os
+from dataclasses import replace
+from pathlib import Path
+from typing import Final, NoReturn
+
+import yaml
+
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.local.certificates import write_private
+from gitops_ctl.local.kind import kind_state
+from gitops_ctl.local.product import MANAGER_ACCOUNT, LocalManager, install_product, manager_with
+from gitops_ctl.local.state import SystemFolder
+from gitops_ctl.local.supervise import Exit
+
+_TOKEN_S: Final = 365 * 24 * 3600
+"""No kubelet renews it; each start asks for a new one."""
+
+
+class KindManager:
+    """What a supervisor runs where kind has made the cluster.
+
+    Attributes:
+        url: address of the API server; set by `start`.
+    """
+
+    def __init__(self, folder: SystemFolder, *, clock: Clock) -> None:
+        self.url = ""
+        self._folder = folder
+        self._clock = clock
+        self._kubeconfig = folder.certs / "manager.kubeconfig"
+        self._manager = LocalManager(manager_with(folder, self._kubeconfig), clock=clock, on_change=self._started)
+
+    async def start(self) -> None:
+        """Install the product, and start its manager with a token of the account that the chart gives it.
+
+        Raises:
+            GitopsError: the server cannot be reached or does not take an object.
+        """
+        config = await load_cluster(self._folder.admin_kubeconfig, allow_exec=False)
+        request: JsonObject = {
+            "apiVersion": "authentication.k8s.io/v1",
+            "kind": "TokenRequest",
+            "spec": {"audiences": [], "expirationSeconds": _TOKEN_S},
+        }
+        async with KubeClient(config, component="up", clock=self._clock) as client:
+            await install_product(client)
+            path = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/serviceaccounts/{MANAGER_ACCOUNT}/token"
+            token = text_at(await client.create(path, request), "status", "token")
+        write_private(self._kubeconfig, _with_token(self._folder.admin_kubeconfig, token))
+        self.url = config.host
+        await self._manager.start()
+
+    async def first_exit(self) -> NoReturn:
+        """Never: the components are those of kind, and the manager is started again."""
+        while True:
+            await asyncio.Event().wait()
+
+    async def stop(self) -> None:
+        """End the manager; the cluster stays."""
+        await self._manager.stop()
+
+    def _started(self, pid: int, _before: Exit | None) -> None:
+        self._folder.write_state(replace(kind_state(self._folder), url=self.url, supervisor=os.getpid(), manager=pid))
+
+
+def _with_token(kubeconfig: Path, token: str) -> bytes:
+    """The kubeconfig, in which every user is replaced by the bearer of the token."""
+    tree = yaml.safe_load(kubeconfig.read_bytes())
+    users = [{"name": one["name"], "user": {"token": token}} for one in tree["users"]]
+    return yaml.safe_dump({**tree, "users": users}, sort_keys=False).encode()

@@ -1,0 +1,69 @@
+"""`gitops-ctl up` where a container engine answers: a stand-in for the program `kind` hands out a real API server."""
+
+import os
+import signal
+from collections.abc import AsyncIterator
+from pathlib import Path
+
+import pytest
+
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.local.controlplane import Options
+from gitops_ctl.local.state import SystemFolder
+from gitops_ctl.local.supervisor import Job, start_supervisor, stop_supervisor
+from tests.support.cli import Done, run_cli
+from tests.support.cluster import AuditLog, ControlPlaneHandle
+from tests.support.processes import is_running
+from tests.support.rights import denied
+from tests.support.sync_cluster import until
+
+pytestmark = pytest.mark.cluster
+
+MANAGER = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
+KIND = """#!/bin/sh
+echo "$1" >> "{folder}/calls"
+if [ "$1" = create ]; then cp "{kubeconfig}" "$6"; fi
+"""
+
+
+@pytest.fixture
+async def plane(control_plane: ControlPlaneHandle, tmp_path: Path) -> AsyncIterator[ControlPlaneHandle]:
+    """An API server of its own, since the admission policies of the product are installed."""
+    folder, options = SystemFolder(tmp_path / "plane"), Options(audit=True, durable=False, controllers=False)
+    job = Job(folder.path, control_plane.binaries, options, owner=os.getpid())
+    yield ControlPlaneHandle(folder, await start_supervisor(job, clock=SystemClock()), control_plane.binaries)
+    await stop_supervisor(SystemFolder(tmp_path / "system"))
+    await stop_supervisor(folder)
+
+
+async def test_the_manager_runs_beside_a_kind_cluster_with_its_own_account(
+    plane: ControlPlaneHandle, tmp_path: Path
+) -> None:
+    for name, text in {
+        "kind": KIND.format(folder=tmp_path, kubeconfig=plane.kubeconfig),
+        "docker": "#!/bin/sh",
+    }.items():
+        (tmp_path / name).write_text(text)
+        (tmp_path / name).chmod(0o755)
+
+    async def run(*arguments: str) -> Done:
+        environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "KUBEBUILDER_ASSETS": ""}
+        done = await run_cli(*arguments, "--directory", str(tmp_path / "system"), environment=environment)
+        assert done.code == 0, done.err
+        return done
+
+    audit = AuditLog(plane.audit)
+    first = (await run("up", "-o", "json")).json
+    assert (first["provider"], first["server"]) == ("kind", plane.url)
+    await until(lambda: any("/syncs" in one["requestURI"] for one in audit.entries(user=MANAGER)), what="it works")
+    assert denied(audit.entries(user=MANAGER)) == []
+
+    os.kill(first["supervisor"], signal.SIGKILL)
+    await until(lambda: not is_running(first["manager"]), what="the manager went with its supervisor")
+    second = (await run("up", "-o", "json")).json
+    assert is_running(second["manager"])
+
+    await run("down", "--purge")
+    assert not is_running(second["manager"])
+    assert (tmp_path / "calls").read_text().split() == ["get", "create", "delete"]
+    assert not (tmp_path / "system").exists()
