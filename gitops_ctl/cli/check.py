@@ -63,7 +63,11 @@ def in_folder(context: click.Context, _parameter: click.Parameter, folder: Path 
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
     help="Judge TopologySources by these Nodes: the output of `kubectl get nodes -o yaml`.",
 )
-@click.option("--cluster", is_flag=True, help="Judge TopologySources by the Nodes of the cluster.")
+@click.option(
+    "--cluster",
+    is_flag=True,
+    help="Ask the cluster for the kinds that the repository does not define, and for the Nodes that TopologySources are judged by.",
+)
 @click.option(
     "--kubeconfig",
     type=click.Path(exists=True, dir_okay=False, path_type=Path),
@@ -105,13 +109,14 @@ def check(  # noqa: PLR0913 - one parameter for each option
     """
     if cluster and nodes_file is not None:
         raise click.UsageError("--nodes and --cluster exclude each other")
-    nodes = _live_nodes(kubeconfig, context) if cluster else _nodes_in(nodes_file)
+    nodes, crds = _of_cluster(kubeconfig, context) if cluster else (_nodes_in(nodes_file), ())
     target = target_of(paths, changed=changed)
     request = CheckRequest(
         root=target.root,
         folders=target.folders,
         without=target.without,
         policies=_policy_files(policies),
+        cluster_crds=crds,
         accepted=_accepted(target.root, against) if against else None,
         params={_REFERENCES: {"data": {"workerNamespace": options.worker_namespace}}},
         prepare=partial(_register_rules, options, nodes),
@@ -190,13 +195,15 @@ def _nodes_in(file: Path | None) -> Nodes | None:
     return _by_name(objects_in(file, kind="Node"))
 
 
-def _live_nodes(kubeconfig: Path | None, context: str | None) -> Nodes:
+def _of_cluster(kubeconfig: Path | None, context: str | None) -> tuple[Nodes, tuple[JsonObject, ...]]:
+    """Its Nodes and its CustomResourceDefinitions."""
     # A cluster is asked by this option alone, and its client takes longer to load than a run takes.
     from gitops_ctl.cli.connection import Target, connected, run_async  # noqa: PLC0415
 
-    async def read() -> Nodes:
+    async def read() -> tuple[Nodes, tuple[JsonObject, ...]]:
         async with connected(Target(kubeconfig, context, "")) as client:
-            return _by_name((await client.list_all("/api/v1/nodes")).items)
+            crds = await client.list_all("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")
+            return _by_name((await client.list_all("/api/v1/nodes")).items), tuple(crds.items)
 
     return run_async(read())
 

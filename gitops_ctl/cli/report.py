@@ -20,6 +20,7 @@ from gitops_ctl.cli.output import API_VERSION, say
 from gitops_ctl.cli.rollout.report import rollouts_html
 from gitops_ctl.cli.rollout.status import rollout_summaries
 from gitops_ctl.cli.status import summary_of
+from gitops_ctl.cli.switches import switch_summaries
 from gitops_ctl.cli.topology.status import topology_summaries
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
@@ -50,6 +51,7 @@ dt{opacity:.75}dd{margin:0;overflow-wrap:anywhere}.badge{color:#fff;border-radiu
 <p>$overview</p>
 <h2>Sources</h2>$sources
 <h2>Syncs</h2>$syncs
+$switches
 $rollouts
 $scheduling
 <h2>Events, newest first</h2>$events
@@ -64,7 +66,7 @@ $scheduling
 )
 @cluster_options
 def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
-    """Write a self-contained HTML page of sources, syncs, what was refused or held and why, drift, rollouts with their timeline, and events."""
+    """Write a self-contained HTML page of sources, syncs, what was refused or held and why, drift, proposals, rollouts with their timeline, and events."""
     page = page_of(run_async(_state(Target(kubeconfig, context, namespace))))
     if file is None:
         say(*page.splitlines())
@@ -96,6 +98,7 @@ async def state_of(client: "KubeClient", *, namespace: str) -> JsonObject:
         "namespace": namespace,
         "sources": [_source(tree) for tree in sources],
         "syncs": [_sync(tree) for tree in syncs],
+        "switches": await switch_summaries(client, namespace=namespace),
         "rollouts": await rollout_summaries(client, namespace=namespace),
         "scheduling": [] if namespace else await topology_summaries(client),
         "events": await newest_events(client, namespace=namespace, limit=_EVENTS),
@@ -153,8 +156,9 @@ def page_of(state: JsonObject) -> str:
         overview=_overview([*sources, *syncs]),
         sources="".join(map(_source_section, sources)) or "<p>There is none.</p>",
         syncs="".join(map(_sync_section, syncs)) or "<p>There is none.</p>",
+        switches=_summaries("Proposals and switches", objects_at(state, "switches")),
         rollouts=rollouts_html(objects_at(state, "rollouts"), generated=text_at(state, "generated")),
-        scheduling=_scheduling(objects_at(state, "scheduling")),
+        scheduling=_summaries("Scheduling", objects_at(state, "scheduling")),
         events=_table(("time", "type", "reason", "object", "note", "count"), events) or "<p>There is none.</p>",
         # As a text of a script element: only "<" could end it.
         data=json.dumps(state, ensure_ascii=True).replace("<", "\\u003c"),
@@ -199,10 +203,10 @@ def _sync_section(item: JsonObject) -> str:
     return _section(item, facts, held + drift + recreated)
 
 
-def _scheduling(items: Sequence[JsonObject]) -> str:
-    """TopologySources and managed queues; nothing where there are none."""
-    table = _table(("kind", "name", "ready", "reason", "revision", "since", "message"), items)
-    return f"<h2>Scheduling</h2>{table}" if table else ""
+def _summaries(title: str, items: Sequence[JsonObject]) -> str:
+    """Rows as `status` shows them; nothing where there are none."""
+    table = _table(("kind", "namespace", "name", "ready", "reason", "revision", "since", "message"), items)
+    return f"<h2>{title}</h2>{table}" if table else ""
 
 
 def _section(item: JsonObject, facts: Mapping[str, str], more: str) -> str:

@@ -12,7 +12,8 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.documents.checkcache import digest_of
 from gitops_ctl.documents.filereport import FileReport
@@ -37,7 +38,8 @@ class CheckInputs:
     """Everything besides the files; goes to other processes.
 
     Attributes:
-        crds, ignored_crds: the CustomResourceDefinitions of the files that count, and of those that are ignored.
+        crds: the CustomResourceDefinitions of the files that count.
+        spare_crds: those of ignored files, then those of a cluster.
         policies: admission policies and their bindings.
         params: parameter objects that are known without a server, by the name of their policy.
         accepted: the accepted version of objects.
@@ -46,7 +48,7 @@ class CheckInputs:
     root: Path
     units: Units
     crds: tuple[Document, ...] = ()
-    ignored_crds: tuple[Document, ...] = ()
+    spare_crds: tuple[Document, ...] = ()
     policies: tuple[JsonObject, ...] = ()
     params: Mapping[str, JsonObject] = field(default_factory=dict)
     accepted: OldVersions | None = None
@@ -76,7 +78,7 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
 
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
     with without_cycle_search(), _judge(inputs) as judge:
-        checker = UnitChecker(inputs.units, crds=inputs.crds, ignored_crds=inputs.ignored_crds, policies=judge)
+        checker = UnitChecker(inputs.units, crds=inputs.crds, spare_crds=inputs.spare_crds, policies=judge)
         reports = []
         for path in paths:
             unanswered = judge.unanswered if judge else 0
@@ -110,6 +112,18 @@ def _check_file(path: str, checker: UnitChecker, inputs: CheckInputs) -> FileRep
         documents=len(loaded.documents),
         lasts_s=_TRUST_LASTS_S if any(document.id.kind == "TrustPolicy" for document in loaded.documents) else None,
     )
+
+
+def served_crd(tree: JsonObject) -> Document:
+    """A CustomResourceDefinition of a cluster, as if a file declared it."""
+    declared: JsonObject = {
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {"name": text_at(tree, "metadata", "name")},
+        "spec": object_at(tree, "spec"),
+    }
+    name, gvk = ObjectId.of(declared), GroupVersionKind.of(declared)
+    return Document(file="", index=1, line=1, blob="", tree=declared, id=name, gvk=gvk)
 
 
 def crds_in(root: Path, paths: Iterable[str]) -> tuple[Document, ...]:

@@ -51,6 +51,7 @@ class CheckRequest:
         without: paths of files and folders that are not looked at.
         policies: files with admission policies.
         params: parameter objects that are known without a server, by the name of their policy.
+        cluster_crds: CustomResourceDefinitions of a cluster; each counts where the repository has none of its name.
         processes: how many at most; None for one per core.
         prepare: called before the first file is checked; registers the rules of higher rooms.
         about: kinds that rules between documents begin with; files without them are not read for such rules.
@@ -61,6 +62,7 @@ class CheckRequest:
     without: frozenset[str] = frozenset()
     policies: tuple[Path, ...] = ()
     params: Mapping[str, JsonObject] = field(default_factory=dict)
+    cluster_crds: tuple[JsonObject, ...] = ()
     accepted: Accepted | None = None
     processes: int | None = None
     prepare: Callable[[], None] | None = None
@@ -178,8 +180,9 @@ def _note(found: _Files, root: Path, stored: StoredRun, file: WorkFile) -> tuple
 def _key(request: CheckRequest, files: _Files) -> str:
     """Of everything besides its own bytes that the report of a file depends on."""
     hidden = {file.path for file in files.hidden}
-    parts = {
+    parts: dict[str, object] = {
         "crds": {path: [files.digests[path], path in hidden] for path in files.crds},
+        "cluster": [tree.get("spec") for tree in request.cluster_crds],
         "units": [files.units.syncs, files.units.apart],
         "policies": [digest_of(path.read_bytes()) for path in request.policies],
         "params": request.params if request.policies else None,
@@ -191,7 +194,7 @@ def _key(request: CheckRequest, files: _Files) -> str:
 
 def _check(request: CheckRequest, paths: Sequence[str], files: _Files) -> list[FileReport]:
     # Parser, schemas and CEL take longer to import than a run takes that finds everything known.
-    from gitops_ctl.documents.filecheck import CheckInputs, check_files, crds_in, policies_in  # noqa: PLC0415
+    from gitops_ctl.documents.filecheck import CheckInputs, check_files, crds_in, policies_in, served_crd  # noqa: PLC0415
 
     if request.prepare is not None:
         request.prepare()
@@ -200,7 +203,7 @@ def _check(request: CheckRequest, paths: Sequence[str], files: _Files) -> list[F
         root=request.root,
         units=files.units,
         crds=crds_in(request.root, sorted(files.crds - ignored)),
-        ignored_crds=crds_in(request.root, sorted(ignored)),
+        spare_crds=(*crds_in(request.root, sorted(ignored)), *map(served_crd, request.cluster_crds)),
         policies=policies_in(request.policies),
         params=request.params,
         accepted=_old_versions(request.root, request.accepted.load(), files.units) if request.accepted else None,

@@ -13,18 +13,18 @@ from gitops_ctl.documents.units import Units
 
 
 class UnitChecker:
-    """A kind is defined by the CustomResourceDefinition of the document's own unit, else by another one, else by an ignored one."""
+    """A kind is defined by the CustomResourceDefinition of the document's own unit, else by another one, else by a spare one."""
 
     def __init__(
         self,
         units: Units,
         *,
         crds: Sequence[Document],
-        ignored_crds: Sequence[Document] = (),
+        spare_crds: Sequence[Document] = (),
         policies: PolicyJudge | None = None,
     ) -> None:
         self._units, self._policies = units, policies
-        self._fallback = {crd.id: crd for crd in reversed([*crds, *ignored_crds])}
+        self._fallback = {crd.id: crd for crd in reversed([*crds, *spare_crds])}
         self._own: dict[str, list[Document]] = {}
         for crd in crds:
             self._own.setdefault(units.of(crd.file), []).append(crd)

@@ -12,6 +12,7 @@ import pytest
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.builtin import builtin_kinds
 from gitops_ctl.documents.schema import SchemaCatalog
+from tests.support.cli import run_cli
 from tests.support.documents import document
 from tools.generate_builtin_schemas import TARGET, Server, generate
 
@@ -82,3 +83,31 @@ def test_the_committed_schemas_are_those_of_this_server(control_plane):
         name: kind["plural"] for name, kind in fresh["kinds"].items()
     }
     assert committed["definitions"] == json.loads(json.dumps(fresh["definitions"]))
+
+
+async def test_check_takes_a_kind_that_the_repository_does_not_define_from_the_cluster(control_plane, tmp_path):
+    def crd(size_type):
+        schema = {"type": "object", "properties": {"size": {"type": size_type}}}
+        version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}
+        names = {"kind": "Shelf", "plural": "shelves"}
+        return {
+            "apiVersion": "apiextensions.k8s.io/v1",
+            "kind": "CustomResourceDefinition",
+            "metadata": {"name": "shelves.checked.example.net"},
+            "spec": {"group": "checked.example.net", "scope": "Cluster", "names": names, "versions": [version]},
+        }
+
+    async def check(*options):
+        cache = {"XDG_CACHE_HOME": str(tmp_path / "cache")}
+        return await run_cli("check", *options, kubeconfig=control_plane.kubeconfig, cwd=site, environment=cache)
+
+    site = tmp_path / "site"
+    site.mkdir()
+    (site / "a.yaml").write_text("apiVersion: checked.example.net/v1\nkind: Shelf\nmetadata: {name: a}\nsize: wide\n")
+    made = control_plane.request("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", crd("integer"))
+    assert made.status == 201, made.body
+    alone, asked = await check(), await check("--cluster")
+    assert (alone.code, "GC1016" in alone.out) == (0, True)
+    assert (asked.code, "a.yaml:4:" in asked.out, "GC1016" in asked.out) == (1, True, False)
+    (site / "crd.json").write_text(json.dumps(crd("string")))
+    assert (await check("--cluster", "--strict")).code == 0, "that of the repository comes first"

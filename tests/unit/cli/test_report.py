@@ -5,6 +5,7 @@ import re
 from html.parser import HTMLParser
 
 from gitops_ctl.cli.report import page_of
+from gitops_ctl.cli.switches import proposal_summary
 from gitops_ctl.core.jsonvalue import JsonObject
 
 EVIL = "<script>alert(1)</script>\"'&</script><img src=https://example.net/x>"
@@ -99,6 +100,13 @@ def test_it_says_what_was_accepted_refused_held_and_drifted() -> None:
         assert part in words
     assert "suspended" in words
     assert words.index("Second") < words.index("First")
+
+
+def test_a_pull_request_that_waits_is_shown_with_its_address() -> None:
+    status = {"phase": "Open", "url": "https://git.example.net/lab/pulls/7"}
+    waiting = proposal_summary({"metadata": {"namespace": "team-network", "name": "values"}, "status": status})
+    words = Page(page_of({"switches": [waiting]})).words
+    assert {"Proposals and switches", "values", "Open", status["url"]} <= set(words)
 
 
 def test_an_empty_cluster_gives_a_page_too() -> None:
