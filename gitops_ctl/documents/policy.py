@@ -1,4 +1,4 @@
-"""Admission policies, evaluated before the push: one source text serves `gitops-ctl check`, the Sync and the API server.
+"""Admission policies, evaluated before the push: one source text serves `gitops-ctl check` and the API server (ADR 19).
 
 A ValidatingAdmissionPolicy is read as it is (gitops.md, section 5.1): `object`, `oldObject`, `request` and `variables` are
 bound.  What only a server can answer, such as parameters, labels of a namespace and who sends a request, makes a policy

@@ -15,7 +15,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.git.objects import parse_commit
+from gitops_ctl.git.objects import parse_commit, parse_tag
 from gitops_ctl.trust.keys import KeyRing
 from gitops_ctl.trust.policy import load_policy
 from tests.support.git_keys import GpgHome, GpgKey, SshKey
@@ -49,11 +49,11 @@ def ssh_keygen_accepts(directory: Path, signature: bytes, allowed: str, *, at: d
     return done.returncode == 0
 
 
-def git_accepts(repo: RepoBuilder, commit: str, *config: str) -> bool:
-    """`git verify-commit`."""
+def git_accepts(repo: RepoBuilder, commit: str, *config: str, kind: str = "commit") -> bool:
+    """`git verify-commit`, or `git verify-tag`."""
     options = [part for setting in config for part in ("-c", setting)]
     done = subprocess.run(
-        ["git", *options, "verify-commit", commit], cwd=repo.path, capture_output=True, check=False, env=ENVIRONMENT
+        ["git", *options, f"verify-{kind}", commit], cwd=repo.path, capture_output=True, check=False, env=ENVIRONMENT
     )
     return done.returncode == 0
 
@@ -217,11 +217,11 @@ def _openpgp(key: GpgKey) -> dict[str, object]:
     return {"openpgp": {"fingerprint": key.fingerprint, "certificate": key.public}}
 
 
-def _git_with(home: GpgHome, key: GpgKey, repo: RepoBuilder, commit: str) -> bool:
+def _git_with(home: GpgHome, key: GpgKey, repo: RepoBuilder, commit: str, *, kind: str = "commit") -> bool:
     program = home.path / "verify"
     program.write_text(f"#!/bin/sh\nexec gpg --homedir '{home.path}' --batch --no-tty \"$@\"\n")
     program.chmod(0o700)
-    return git_accepts(repo, commit, f"gpg.program={program}")
+    return git_accepts(repo, commit, f"gpg.program={program}", kind=kind)
 
 
 @pytest.mark.parametrize(
@@ -253,6 +253,28 @@ def test_a_changed_commit_is_refused_by_git_and_by_us(tmp_path: Path, home: GpgH
     changed = repo.write_object("commit", repo.raw(commit).replace(b"\n\nchange", b"\n\nchanged"))
     assert not _git_with(home, key, repo, changed)
     assert not ours(repo, changed, ring_of(person("ann", _openpgp(key))))
+
+
+@pytest.mark.parametrize("form", ["ssh", "openpgp"])
+def test_a_signed_tag_has_the_verdict_of_git(tmp_path: Path, home: GpgHome, form: str) -> None:
+    repo = RepoBuilder(tmp_path / "repo")
+    repo.commit({"a": "1"})
+    with GpgHome() as elsewhere:
+        if form == "ssh":
+            key, other = SshKey.generate(tmp_path), SshKey.generate(tmp_path, name="other")
+            (tmp_path / "allowed").write_text(f'ann namespaces="git" {ssh_line(key)}\n')
+            keys, allowed = ring_of(person("ann", key)), f"gpg.ssh.allowedSignersFile={tmp_path / 'allowed'}"
+            theirs = lambda tag: git_accepts(repo, tag, allowed, kind="tag")  # noqa: E731
+        else:
+            key, other = GpgKey.generate(home, name="tagger"), GpgKey.generate(elsewhere, name="other")
+            keys, theirs = ring_of(person("ann", _openpgp(key))), partial(_git_with, home, key, repo, kind="tag")
+        good, unknown = repo.tag("v1", signer=key), repo.tag("v2", signer=other)
+    renamed = repo.write_object("tag", repo.raw(good, "tag").replace(b"tag v1", b"tag v3"))
+    for tag, is_good in ((good, True), (unknown, False), (renamed, False)):
+        raw = parse_tag(tag, repo.raw(tag, "tag"))
+        assert raw.signature is not None
+        now = datetime.now(UTC)
+        assert (verdict_on(raw.payload, raw.signature, keys, at=now, now=now) == "Accepted") == theirs(tag) == is_good
 
 
 STRICTER_OPENPGP = {

@@ -239,7 +239,7 @@ async def pushes(world: World, report: Report, *, count: int) -> None:
     applied, whole = (float(_applied(world)),), (float(count),)
     report.add(
         Figure(f"{what}, last push to applied", "s", (last,), note="the newest revision"),
-        Figure(f"{what}, revisions applied", "", applied, whole, "pushes", inverse=True),
+        Figure(f"{what}, revisions applied", "", applied, whole, "pushes", target=Target(0.99, of_ratio=True)),
         Figure(f"{what}, longest queue", "", (max(depths),), target=Target(2), note="one source and one Sync"),
     )
     print(f"  {count} pushes in {pushed:.0f} s", file=sys.stderr)
