@@ -6,6 +6,7 @@
       keys/        instance and bot: the SSH keys that sign its merges, and the proposals
       certs/       its authority and certificate
       data/        database and repositories
+      hooks/       of all repositories: they call its own where those have something to do
 
 It is served by TLS, since sources are fetched by https or ssh only.  A bot's SSH key that is only uploaded never counts as verified there, so
 the key of the bot is trusted by the instance itself.
@@ -55,6 +56,16 @@ _START_S: Final = 60.0
 _POLL_S: Final = 0.05
 _PORT_TAKEN: Final = "address already in use"
 
+# Each of its hooks starts the whole program, which takes a tenth of a second.  By its cmd/hook.go they do nothing about its own pushes of
+# refs/pull/ (but list them for the dumb protocol), and `update` looks at no branch.
+_UNLESS_INTERNAL: Final = '[ "$GITEA_INTERNAL_PUSH" = true ] && exit 0'
+_BEFORE_HOOK: Final = {
+    "pre-receive": (_UNLESS_INTERNAL,),
+    "update": (_UNLESS_INTERNAL, 'case "$1" in refs/heads/*) exit 0 ;; esac'),
+    "post-receive": (_UNLESS_INTERNAL,),
+    "proc-receive": (),
+}
+
 # Pages without the built scripts and styles, which the module does not have; the API needs none of them.
 STATIC = Published(
     folder=GITEA.folder,
@@ -91,6 +102,7 @@ class GiteaFolder:
         self.accounts = path / "accounts"
         self.keys = path / "keys"
         self.certs = path / "certs"
+        self.hooks = path / "hooks"
         self.log = path / "gitea.log"
         self.ca_file = self.certs / "forge.crt"
         self.instance_key = self.keys / "instance.pub"
@@ -129,6 +141,12 @@ class GiteaFolder:
 
     def remember_port(self, port: int) -> None:
         write_private(self._port, str(port).encode())
+
+    def write_hooks(self) -> None:
+        """Each ends at once or goes on as the hook of its name in the repository, where git runs it."""
+        for name, lines in _BEFORE_HOOK.items():
+            write_private(self.hooks / name, "\n".join(("#!/bin/sh", *lines, f'exec hooks/{name} "$@"', "")).encode())
+            (self.hooks / name).chmod(0o700)
 
     def make_keys(self) -> None:
         """Keys that are there already are kept."""
@@ -174,9 +192,10 @@ class GiteaServer:
         Raises:
             TerminalError: it ended or did not become ready in time (LOCAL_SYSTEM); nothing is left running.
         """
-        for folder in (self.folder.path, self.folder.accounts, self.folder.keys, self.folder.certs):
+        for folder in (self.folder.path, self.folder.accounts, self.folder.keys, self.folder.certs, self.folder.hooks):
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         self.folder.make_keys()
+        self.folder.write_hooks()
         try:
             async with asyncio.timeout(_START_S):
                 await self._start_process()
@@ -353,7 +372,8 @@ def _configuration(folder: GiteaFolder, *, static: Path, server: Mapping[str, st
             "SQLITE_JOURNAL_MODE": "WAL",
             "DB_RETRIES": "1",
         },
-        "security": {"INSTALL_LOCK": "true", **_secrets(folder)},
+        # A password is hashed for each call.  They are random and lie beside the database: more rounds would protect nothing.
+        "security": {"INSTALL_LOCK": "true", "PASSWORD_HASH_ALGO": "pbkdf2$1$50", **_secrets(folder)},
         "service": {"DISABLE_REGISTRATION": "true"},
         "webhook": {"ALLOWED_HOST_LIST": "loopback"},
         **{
@@ -364,6 +384,7 @@ def _configuration(folder: GiteaFolder, *, static: Path, server: Mapping[str, st
         "queue": {"TYPE": "channel"},
         "indexer": {"ISSUE_INDEXER_TYPE": "db"},
         "repository": {"DEFAULT_BRANCH": "main"},
+        "git.config": {"core.hooksPath": str(folder.hooks)},
         "repository.signing": _signing(folder, signing_key),
         "log": {"MODE": "console", "LEVEL": "warn"},
         "session": {"PROVIDER": "memory"},

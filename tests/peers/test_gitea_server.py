@@ -81,6 +81,12 @@ async def test_a_start_that_fails_says_why_and_leaves_nothing(gitea_program, tmp
     assert processes_of(str(tmp_path)) == []
 
 
+def test_its_hooks_still_keep_the_refs_of_pull_requests_to_itself(gitea):
+    repo = gitea.create_repo()
+    with pytest.raises(AssertionError, match="hook declined"):
+        repo.git("push", "origin", "HEAD:refs/pull/1/head")
+
+
 def test_it_ends_when_its_parent_is_killed(gitea_program, tmp_path):
     code = (
         "import asyncio, sys\nfrom pathlib import Path\nfrom gitops_ctl.core.clock import SystemClock\n"
