@@ -77,14 +77,12 @@ class OnForge:
         return commit
 
     def push(self, branch: str = "main") -> None:
-        self._git(
-            "push", "--quiet", "--force", *self.repo.push_options, self.repo.clone_url, f"{branch}:refs/heads/{branch}"
-        )
+        self.repo.put(branch, commit=self.story.repo.head(branch), source=self.story.repo.path)
 
     def pull(self) -> None:
         """Take over main as the forge has it."""
         self.story.repo.git("checkout", "--quiet", "main")
-        self._git("fetch", "--quiet", self.repo.clone_url, "main")
+        self.story.repo.git("fetch", "--quiet", str(self.repo.on_disk), "main")
         self.story.repo.git("reset", "--quiet", "--hard", "FETCH_HEAD")
 
     def open(self, branch: str, *, user: str = BOT) -> int:
@@ -115,11 +113,6 @@ class OnForge:
         self.repo.merge(number, how=how)
         self.pull()
         return self.story.repo.head("main")
-
-    def _git(self, *arguments: str) -> None:
-        login = base64.b64encode(f"{BOT}:{self.gitea.bot_token}".encode()).decode()
-        config = (f"http.sslCAInfo={self.gitea.ca_file}", f"http.extraHeader=Authorization: Basic {login}")
-        self.story.repo.git(*arguments, config=config)
 
     # -- what the source does ----------------------------------------------------------------------------------------
 
@@ -195,13 +188,11 @@ class _Cluster:
 @asynccontextmanager
 async def on_forge(gitea: GiteaHandle, team: Team, folder: Path, **merges: object) -> Any:
     """A repository on that forge whose main begins with the policy."""
-    repo = gitea.create_repo()
     gitea.token_of(STRANGER)
     story = Story.begin(folder / "checkout", forge_policy(gitea, team, **merges))
+    repo = gitea.create_repo(like=story.repo.path)
     async with HttpxClient(clock=SystemClock()) as http:
-        made = OnForge(gitea, repo, story, team, http)
-        made.push()
-        yield made
+        yield OnForge(gitea, repo, story, team, http)
 
 
 def people_of(found: Reviewed) -> Sequence[str]:

@@ -1,7 +1,8 @@
 """A real Gitea for tests: one per test process, gone with it.
 
 `gitea` signs what its merge button makes; `gitea_unsigned` does not.  Repositories, branches, reviews and merges are made here by its own
-API and by git, apart from the adapter under test.
+API and by git, apart from the adapter under test.  What a test only lays out, in a repository without rules, is put on the server's disk and
+made known to it: a push starts the whole program once for each hook.  The product always pushes.
 
     repo = gitea.create_repo()
     repo.push("topic", {"a.yaml": "a: 2\n"})
@@ -9,6 +10,7 @@ API and by git, apart from the adapter under test.
 """
 
 import asyncio
+import configparser
 import json
 import secrets
 import ssl
@@ -20,7 +22,8 @@ import urllib.request
 from base64 import b64encode
 from collections.abc import Coroutine, Iterator, Mapping
 from concurrent.futures import Future
-from dataclasses import dataclass, field
+from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any, TypeVar
 
@@ -30,19 +33,12 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.local.gitea import BOT, OWNER, GiteaServer, find_gitea
 from gitops_ctl.local.gitserver import git_environment
 from gitops_ctl.local.progress import LineProgress
+from tests.support.git_repos import RepoBuilder
 from tests.support.processes import until
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
 Result = TypeVar("Result")
-_ARRANGED = "arranged"
-"""Push option of what a test lays out in a repository without rules; the product sends none, so its pushes are always judged."""
-# Each hook starts the whole program.
-_SHORTCUTS = {
-    # It looks at nothing but refs/pull/ (Gitea's cmd/hook.go).
-    "update": 'case "$1" in refs/heads/*) exit 0 ;; esac',
-    # It can only refuse.
-    "pre-receive": f'if [ "$GIT_PUSH_OPTION_0" = {_ARRANGED} ]; then cat >/dev/null; exit 0; fi',
-}
+_NO_COMMIT = "0" * 40
 
 
 @dataclass(frozen=True)
@@ -77,6 +73,7 @@ class GiteaHandle:
         self.bot_key = folder.bot_key
         self.signing_key_pub = folder.instance_key.read_text().strip()
         self.pid = server.pids["gitea"]
+        self._ids: dict[str, int] = {}
         self._context = ssl.create_default_context(cafile=str(self.ca_file))
 
     @property
@@ -93,48 +90,95 @@ class GiteaHandle:
             self._loop.run(self._server.have_account(user))
         return self._server.folder.token(user)
 
+    def login_of(self, user: str) -> str:
+        """An `Authorization` by password, which the server checks far faster than a token."""
+        self.token_of(user)
+        return "Basic " + b64encode(f"{user}:{self._server.folder.password(user)}".encode()).decode()
+
     def account_id(self, user: str) -> int:
-        return int(self.call("GET", f"/users/{user}").body["id"])
+        if user not in self._ids:
+            self._ids[user] = int(self.call("GET", f"/users/{user}").body["id"])
+        return self._ids[user]
 
     def limited_token(self, user: str, *scopes: str) -> str:
         """A token of that account that may do less."""
-        self.token_of(user)
-        login = b64encode(f"{user}:{self._server.folder.password(user)}".encode()).decode()
         wanted = {"name": secrets.token_hex(4), "scopes": list(scopes)}
-        made = self.call("POST", f"/users/{user}/tokens", wanted, authorization=f"Basic {login}")
+        made = self.call("POST", f"/users/{user}/tokens", wanted, user=user)
         assert made.status == 201, made
         return str(made.body["sha1"])
 
-    def call(self, method: str, path: str, tree: object = None, *, user: str = OWNER, authorization: str = "") -> Said:
+    def call(self, method: str, path: str, tree: object = None, *, user: str = OWNER) -> Said:
         """One plain call of the API as that account, apart from the client under test."""
+        return self._send(method, path=f"/v1{path}", tree=tree, headers={"Authorization": self.login_of(user)})
+
+    def tell_push(self, project: str, *, ref: str, old: str, new: str, user: str) -> None:
+        """What the hook `post-receive` says to the server (Gitea's cmd/hook.go)."""
+        pusher = {"UserID": self.account_id(user), "UserName": user}
+        tree = {"RefFullNames": [ref], "OldCommitIDs": [old], "NewCommitIDs": [new], **pusher}
+        headers = {"X-Gitea-Internal-Auth": f"Bearer {self._internal_token}"}
+        said = self._send("POST", path=f"/internal/hook/post-receive/{project}", tree=tree, headers=headers)
+        assert said.status == 200, said
+
+    def create_repo(self, name: str = "", *, like: Path | None = None) -> "GiteaRepo":
+        """A public repository in which the bot and the reviewers may write: a copy of `like`, else one commit on main."""
+        repo = GiteaRepo(self, OWNER, name or f"fabric-{secrets.token_hex(4)}")
+        self.git("clone", "--quiet", "--bare", "--template=", str(like or self._first), str(repo.on_disk))
+        adopted = self.call("POST", f"/admin/unadopted/{repo.project}")
+        assert adopted.status == 204, adopted
+        public = repo.api("PATCH", "", {"private": False})
+        assert public.status == 200, public
+        for user in (BOT, *REVIEWERS[:3]):
+            self.token_of(user)
+            repo.api("PUT", f"/collaborators/{user}", {"permission": "write"})
+        return repo
+
+    def git(self, *arguments: str, user: str = BOT) -> str:
+        """What git prints, as that account."""
+        options = {
+            "http.sslCAInfo": str(self.ca_file),
+            # Else it reads all authorities of the system, too.
+            "http.sslCAPath": str(self.ca_file.parent),
+            "http.extraHeader": f"Authorization: {self.login_of(user)}",
+            "user.name": user,
+            "user.email": f"{user}@example.net",
+            "user.signingKey": str(self.bot_key),
+            "gpg.format": "ssh",
+            "maintenance.auto": "false",
+        }
+        given = [part for name, value in options.items() for part in ("-c", f"{name}={value}")]
+        done = subprocess.run(
+            ["git", *given, *arguments],
+            cwd=self.folder,
+            env=git_environment(self.folder),
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    @cached_property
+    def _first(self) -> Path:
+        first = RepoBuilder(self.folder / "first", author=f"{BOT} <{BOT}@example.net>")
+        first.commit({"values.yaml": "kubeProxyReplacement: false\n"}, message="first")
+        return first.path
+
+    @cached_property
+    def _internal_token(self) -> str:
+        settings = configparser.ConfigParser(interpolation=None)
+        settings.read_string(f"[top]\n{self._server.folder.configuration.read_text()}")
+        return settings["security"]["INTERNAL_TOKEN"]
+
+    def _send(self, method: str, *, path: str, tree: object, headers: Mapping[str, str]) -> Said:
         data = None if tree is None else json.dumps(tree).encode()
-        request = urllib.request.Request(f"{self.url}/api/v1{path}", data=data, method=method)
-        request.add_header("Authorization", authorization or f"token {self.token_of(user)}")
-        request.add_header("Content-Type", "application/json")
+        headers = {**headers, "Content-Type": "application/json"}
+        request = urllib.request.Request(f"{self.url}/api{path}", data=data, headers=headers, method=method)
         try:
             with urllib.request.urlopen(request, context=self._context, timeout=30) as reply:
                 return _said(reply.status, reply.read())
         except urllib.error.HTTPError as error:
             with error:
                 return _said(error.code, error.read())
-
-    def create_repo(self, name: str = "", *, owner: str = OWNER) -> "GiteaRepo":
-        """A repository with one commit on main, in which the bot and the reviewers may write."""
-        name = name or f"fabric-{secrets.token_hex(4)}"
-        made = self.call("POST", "/user/repos", {"name": name, "default_branch": "main"}, user=owner)
-        assert made.status == 201, made
-        repo = GiteaRepo(self, owner, name)
-        for name, shortcut in _SHORTCUTS.items():
-            hook = self.folder / "data" / "gitea-repositories" / f"{repo.project}.git" / "hooks" / name
-            first, rest = hook.read_text().split("\n", 1)
-            hook.write_text(f"{first}\n{shortcut}\n{rest}")
-        for user in (BOT, *REVIEWERS[:3]):
-            self.token_of(user)
-            repo.api("PUT", f"/collaborators/{user}", {"permission": "write"})
-        repo.push("main", {"values.yaml": "kubeProxyReplacement: false\n"}, message="first")
-        # The server finds out by itself, a moment later, that a repository is empty no longer; until then it takes no pull request.
-        until(lambda: not repo.api("GET", "").body["empty"], what="the repository is not empty")
-        return repo
 
 
 @dataclass
@@ -144,7 +188,6 @@ class GiteaRepo:
     server: GiteaHandle
     owner: str
     name: str
-    _folder: Path | None = field(default=None, repr=False)
     _has_rules: bool = False
 
     @property
@@ -156,6 +199,11 @@ class GiteaRepo:
         return f"{self.server.url}/{self.project}.git"
 
     @property
+    def on_disk(self) -> Path:
+        """Where the server keeps it."""
+        return self.server.folder / "data" / "gitea-repositories" / f"{self.project}.git"
+
+    @property
     def id(self) -> int:
         return int(self.api("GET", "").body["id"])
 
@@ -164,44 +212,29 @@ class GiteaRepo:
         self._has_rules |= path.startswith("/branch_protections")
         return self.server.call(method, f"/repos/{self.project}{path}", tree, user=user or self.owner)
 
-    @property
-    def push_options(self) -> tuple[str, ...]:
-        """For `git push` by a person of a test."""
-        return () if self._has_rules else (f"--push-option={_ARRANGED}",)
-
-    @property
+    @cached_property
     def checkout(self) -> Path:
-        """A work tree whose remote is this repository."""
-        if self._folder is None:
-            self._folder = self.server.folder / "checkouts" / self.name
-            self._folder.mkdir(parents=True)
-            self.git("init", "--quiet", "--initial-branch=main")
-            self.git("remote", "add", "origin", self.clone_url)
-        return self._folder
+        """A work tree whose remote is this repository: it fetches from the disk, and pushes to the server."""
+        folder = self.server.folder / "checkouts" / self.name
+        pushes = f"--config=remote.origin.pushurl={self.clone_url}"
+        self.server.git("clone", "--quiet", "--template=", pushes, str(self.on_disk), str(folder))
+        return folder
 
-    def git(self, *arguments: str, user: str = BOT, check: bool = True) -> str:
-        """Git in the checkout, as that account; with `check` off the errors are given back."""
-        folder = self._folder or self.checkout
-        header = b64encode(f"{user}:{self.server.token_of(user)}".encode()).decode()
-        options = {
-            "http.sslCAInfo": str(self.server.ca_file),
-            "http.extraHeader": f"Authorization: Basic {header}",
-            "user.name": user,
-            "user.email": f"{user}@example.net",
-            "user.signingKey": str(self.server.bot_key),
-            "gpg.format": "ssh",
-        }
-        given = [part for name, value in options.items() for part in ("-c", f"{name}={value}")]
-        done = subprocess.run(
-            ["git", *given, *arguments],
-            cwd=folder,
-            env=git_environment(self.server.folder),
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        assert not check or done.returncode == 0, done.stderr
-        return done.stdout if check else done.stdout + done.stderr
+    def git(self, *arguments: str, user: str = BOT) -> str:
+        """Git in the checkout, as that account."""
+        return self.server.git("-C", str(self.checkout), *arguments, user=user)
+
+    def put(self, branch: str, *, commit: str, source: Path, user: str = BOT) -> None:
+        """That account forces the branch to a commit of the repository at `source`; by a push where there are rules to judge it."""
+        ref, git = f"refs/heads/{branch}", self.server.git
+        if self._has_rules:
+            git("-C", str(source), "push", "--quiet", self.clone_url, f"+{commit}:{ref}", user=user)
+            return
+        there = f"--git-dir={self.on_disk}"
+        old = git(there, "for-each-ref", "--format=%(objectname)", ref).strip() or _NO_COMMIT
+        if old != commit:
+            git(there, "fetch", "--quiet", "--no-write-fetch-head", str(source), f"+{commit}:{ref}")
+            self.server.tell_push(self.project, ref=ref, old=old, new=commit, user=user)
 
     def push(
         self,
@@ -214,19 +247,18 @@ class GiteaRepo:
         sign: bool = False,
     ) -> str:
         """Commit files on `branch`, which starts at `base` (the branch itself, else main), and push it; gives the commit id."""
-        self.git("fetch", "--quiet", "--prune", "origin") if self._folder else self.checkout
+        self.git("fetch", "--quiet", "--prune", "origin")
         remote = self.git("branch", "--remotes", "--format=%(refname:short)").split()
-        start = base or next((name for name in (branch, "main") if f"origin/{name}" in remote), "")
-        if start:
-            self.git("checkout", "--quiet", "-B", branch, f"origin/{start}" if f"origin/{start}" in remote else start)
+        start = base or (branch if f"origin/{branch}" in remote else "main")
+        self.git("checkout", "--quiet", "-B", branch, f"origin/{start}" if f"origin/{start}" in remote else start)
         for name, text in files.items():
             path = self.checkout / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text)
         self.git("add", "--all")
         self.git("commit", "--quiet", "--allow-empty", *(["-S"] if sign else []), "-m", message, user=user)
-        self.git("push", "--quiet", "--force", *self.push_options, "origin", f"HEAD:refs/heads/{branch}", user=user)
         commit = self.git("rev-parse", "HEAD").strip()
+        self.put(branch, commit=commit, source=self.checkout, user=user)
         until(lambda: self._heads_of(branch) <= {commit}, what="the open pull requests of the branch show the push")
         return commit
 
@@ -298,9 +330,9 @@ def gitea(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHandle]:
     yield from _running(tmp_path_factory.mktemp("gitea"), signs_merges=True)
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture
 def gitea_unsigned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHandle]:
-    """A second one that signs nothing."""
+    """A second one that signs nothing; few tests need it, and it would cost more while it waits for them than to start."""
     yield from _running(tmp_path_factory.mktemp("gitea-unsigned"), signs_merges=False)
 
 

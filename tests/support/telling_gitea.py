@@ -69,10 +69,10 @@ class Lab:
         *,
         key: SshKey | None = None,
         start: str = "",
-        remote: str = "origin",
+        remote: str = "",
         user: str = "bot",
     ) -> str:
-        """Commit on a branch and push it; gives the commit."""
+        """Commit on a branch and push it, to the fork at `remote` if there is one; gives the commit."""
         repo = self.repo
         repo.git("fetch", "--quiet", "origin")
         known = repo.git("branch", "--list", branch).strip()
@@ -84,8 +84,12 @@ class Lab:
         repo.git("add", "--all")
         sign = ["-c", f"user.signingKey={key.path}"] if key else []
         repo.git(*sign, "commit", "--quiet", "--allow-empty", *(["-S"] if key else []), "-m", "change")
-        repo.git("push", "--quiet", "--force", *repo.push_options, remote, f"HEAD:refs/heads/{branch}", user=user)
-        return repo.git("rev-parse", "HEAD").strip()
+        commit = repo.git("rev-parse", "HEAD").strip()
+        if remote:
+            repo.git("push", "--quiet", "--force", remote, f"HEAD:refs/heads/{branch}", user=user)
+        else:
+            repo.put(branch, commit=commit, source=repo.checkout, user=user)
+        return commit
 
     def open(self, head: str, *, user: str = "bot") -> int:
         """Somebody opens a pull request; gives its number."""
