@@ -5,7 +5,6 @@ In scope: the whole path from the object to the pull request and back.  Out of s
 """
 
 import asyncio
-import shutil
 from collections.abc import AsyncIterator
 from pathlib import Path
 from unittest import mock
@@ -16,6 +15,7 @@ from gitops_ctl.git import child, transport
 from tests.support.git_keys import SshKey
 from tests.support.gitea import GiteaHandle
 from tests.support.proposal_gitea import FILE, PORT, SWITCH, GiteaDesk, gitea_desk
+from tests.support.proposal_room import ready_of
 from tests.support.sync_cluster import until
 
 pytestmark = [pytest.mark.peers, pytest.mark.timeout(240)]
@@ -41,7 +41,7 @@ async def test_one_signed_commit_in_one_pull_request_and_then_silence(desk: Gite
     updated = pull["updated_at"]
     for _ in range(3):
         desk.wake()
-        await until(lambda: desk.room.queue.gauges()["unfinished_work_seconds"] == 0)  # type: ignore[union-attr]
+        await until(lambda: desk.is_idle, what="the pass has ended")
     pulls = desk.repo.api("GET", "/pulls?state=all").body
     assert [(found["number"], found["updated_at"]) for found in pulls] == [(status["number"], updated)]
 
@@ -63,12 +63,7 @@ def _fetched(desk: GiteaDesk) -> str:
 async def test_P04_a_base_that_conflicts_is_followed_with_one_commit_and_one_pull_request(desk: GiteaDesk):
     status = await desk.opened()
     desk.repo.push("main", {FILE: "kubeProxyReplacement: false  # really\n"})
-
-    async def rebuilt() -> bool:
-        desk.wake()
-        return (await desk.get())["status"]["headCommit"] != status["headCommit"]
-
-    await until(rebuilt, what="the branch is rebuilt")
+    await desk.woken_until_it(lambda it: it["status"]["headCommit"] != status["headCommit"], what="it is rebuilt")
     after = (await desk.woken_until("Open"))["status"]
     assert after["number"] == status["number"]
     pull = desk.repo.pull(after["number"])
@@ -80,17 +75,12 @@ async def test_P10_an_open_one_stays_on_its_base_until_a_person_asks_and_follows
     desk: GiteaDesk,
 ):
     status = await desk.opened()
-    tips = [desk.repo.push("main", {"README.md": "# one\n"})]
+    one = desk.repo.push("main", {"README.md": "# one\n"})
     await desk.annotate(reopen_at="1")
-
-    async def on_base(number: int) -> bool:
-        desk.wake()
-        return (await desk.get())["status"]["baseCommit"] == tips[number]
-
-    await until(lambda: on_base(0), what="it is rebuilt on request")
+    await desk.woken_until_it(lambda it: it["status"]["baseCommit"] == one, what="it is rebuilt on request")
     await desk.admin.patch_merge(desk.path("gitsources", "network"), {"spec": {"proposer": {"refresh": "Always"}}})
-    tips.append(desk.repo.push("main", {"README.md": "# two\n"}))
-    await until(lambda: on_base(1), what="it follows the base")
+    two = desk.repo.push("main", {"README.md": "# two\n"})
+    await desk.woken_until_it(lambda it: it["status"]["baseCommit"] == two, what="it follows the base")
     after = (await desk.woken_until("Open"))["status"]
     assert (after["number"], after["branch"]) == (status["number"], status["branch"])
     assert desk.repo.pull(after["number"])["head"]["sha"] == after["headCommit"]
@@ -166,12 +156,7 @@ async def test_rule_05_where_force_is_forbidden_the_next_name_is_used(desk: Gite
     await desk.protect("gitops-ctl/**", enable_push=True, enable_force_push=False)
     status = await desk.opened()
     await desk.ask(changes=(SWITCH, PORT))
-
-    async def moved_on() -> bool:
-        desk.wake()
-        return (await desk.get())["status"]["number"] != status["number"]
-
-    await until(moved_on, what="another pull request")
+    await desk.woken_until_it(lambda it: it["status"]["number"] != status["number"], what="another pull request")
     after = (await desk.woken_until("Open"))["status"]
     assert after["branch"] == f"{status['branch']}-2"
     assert desk.repo.pull(status["number"])["state"] == "closed"
@@ -202,9 +187,7 @@ async def test_a_base_that_requires_signatures_is_explained_although_the_token_c
 async def test_a_repository_that_was_made_anew_under_the_name_gets_nothing_until_a_person_asks(desk: GiteaDesk):
     before = await desk.opened()
     assert desk.repo.api("DELETE", "").status == 204
-    shutil.rmtree(desk.repo.checkout)
     desk.repo = desk.gitea.create_repo(desk.repo.name)
-    await until(lambda: desk.repo.api("GET", "/pulls").status == 200, what="the repository is not empty")
     await desk.woken_until("RepositoryUnavailable")
     assert "made anew" in (await desk.ready())["message"]
     assert [one["name"] for one in desk.repo.api("GET", "/branches").body] == ["main"]
@@ -240,7 +223,8 @@ async def test_a_project_that_was_moved_or_archived_is_told_and_the_redirect_is_
     assert desk.repo.api("PATCH", "", {"name": name, "archived": True}).status == 200
     desk.repo.name = name
     await desk.woken_until("RepositoryUnavailable")
-    await until(lambda: _says(desk, f"{desk.repo.project} is archived"), what="it is said that it is archived")
+    archived = f"{desk.repo.project} is archived"
+    await desk.woken_until_it(lambda it: archived in ready_of(it)["message"], what=f"it is said that {archived}")
     assert desk.repo.tip(status["branch"]) == status["headCommit"]
     assert desk.repo.api("PATCH", "", {"archived": False}).status == 200
     assert (await desk.woken_until("Open"))["status"]["number"] == status["number"]
@@ -253,11 +237,6 @@ async def test_a_base_branch_that_was_renamed_is_told_with_its_new_name_and_not_
     await desk.woken_until("BaseMissing")
     assert f"the default branch of {desk.repo.project} is trunk now" in (await desk.ready())["message"]
     assert desk.repo.api("GET", "/pulls?state=all").body == []
-
-
-async def _says(desk: GiteaDesk, text: str) -> bool:
-    desk.wake()
-    return text in (await desk.ready()).get("message", "")
 
 
 async def test_P13_a_token_that_may_only_read_is_told_with_the_right_that_is_missing(desk: GiteaDesk):

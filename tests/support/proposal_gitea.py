@@ -1,8 +1,7 @@
 """The proposals room on a real Gitea: its API over https, pushes in child processes, the bot's token and key."""
 
 import asyncio
-import secrets
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from pathlib import Path
@@ -37,8 +36,6 @@ class GiteaDesk(Desk):
 
     async def prepare(self) -> None:
         """Secrets, the authority and the GitSource."""
-        # The server notices the first push in the background; before that it has no pull requests.
-        await until(lambda: self.repo.api("GET", "/pulls").status == 200, what="the repository is not empty")
         await self.secret("proposer", identity=self.gitea.bot_key.read_text())
         await self.secret("forge", token=self.gitea.bot_token)
         config_maps = f"/api/v1/namespaces/{self.namespace}/configmaps"
@@ -79,16 +76,30 @@ class GiteaDesk(Desk):
         said = self.repo.api("POST", "/branch_protections", {"rule_name": rule, **members})
         assert said.status == 201, said
 
+    @property
+    def is_idle(self) -> bool:
+        """Whether no pass runs or is due."""
+        assert self.room is not None
+        return not any(self.room.queue.gauges().values())
+
     async def woken_until(self, reason: str) -> Any:
-        """Look again, and again, until Ready has that reason: a forge works on what was done to it in the background."""
+        """The object, once Ready has that reason."""
+        return await self.woken_until_it(lambda tree: ready_of(tree).get("reason") == reason, what=reason)
+
+    async def woken_until_it(self, holds: Callable[[Any], bool], *, what: str) -> Any:
+        """One pass after the other until one leaves such an object: a forge works on what was done to it in the background."""
 
         async def has() -> Any:
+            # No pass between the two looks: the object is what the last one has left.
+            tree = await self.get() if self.is_idle else None
+            if tree is None or not self.is_idle:
+                return None
+            if holds(tree):
+                return tree
             self.wake()
-            tree = await self.get()
-            return tree if ready_of(tree).get("reason") == reason else None
+            return None
 
-        found: Any = await until(has, what=f"{reason}; it is {await self.ready()}")
-        return found
+        return await until(has, what=f"{what}; it is {await self.ready()}")
 
 
 @asynccontextmanager
@@ -102,7 +113,7 @@ async def gitea_desk(gitea: GiteaHandle, folder: Path) -> AsyncIterator[GiteaDes
         manager = await stack.enter_async_context(KubeClient(config, component="manager"))
         await admin.create("/api/v1/namespaces", {"metadata": {"name": "lab"}})
         await install_crds(admin, but=DOMAINS)
-        repo = gitea.create_repo(f"fabric-{secrets.token_hex(4)}")
+        repo = gitea.create_repo()
         desk = GiteaDesk(admin, manager, "lab", folder, gitea, repo)
         await desk.prepare()
         await desk.start()
