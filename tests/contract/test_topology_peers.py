@@ -1,15 +1,19 @@
 """The stand-ins for Kueue and Node Feature Discovery say what the real ones say (topology-scheduling.md, sections 5.4, 7.7 and 14.4).
 
-Each test runs twice: on the stand-ins, and on nfd-master v0.19.0 and Kueue v0.17.0.  What Kueue writes for people, and which of two equal
+Each test of them runs twice: on the stand-ins, and on nfd-master v0.19.0 and Kueue v0.17.0.  What Kueue writes for people, and which of two equal
 domains it takes, is nowhere asked for.
 """
 
 from collections.abc import AsyncIterator
+from pathlib import Path
 from typing import Any
 
 import aiohttp
 import pytest
+import yaml
 
+from gitops_ctl.scheduling.hardware import fed_by
+from gitops_ctl.scheduling.options import Options
 from tests.contract.client import Api
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.kueue import KueueStandIn
@@ -28,12 +32,17 @@ from tests.support.kueue import (
     totals,
     workload,
 )
+from tests.support.processes import until
 from tests.support.topology_bench import Bench
 from tests.support.topology_plane import WORKER_NAMESPACE, TopologyPlane
 
 pytestmark = pytest.mark.contract
 
 NAMESPACES = "/api/v1/namespaces"
+RULE = Path(__file__).resolve().parents[2] / "examples-repo/topology/machine-types.yaml"
+GROUP = "/apis/nfd.k8s-sigs.io/v1alpha1"
+AMD = {"vendor_id": "AMD", "family": "23", "id": "49"}
+INTEL = {"vendor_id": "Intel", "family": "6", "id": "143"}
 # The stand-ins are in no group: they need not wait for what is built last.
 REAL = [pytest.mark.peers, pytest.mark.needs("nfd", "kueue")]
 
@@ -439,6 +448,42 @@ async def test_what_was_deleted_while_it_was_away_leaves_its_labels_until_the_ne
     assert await bench.node_labels(node) == {f"{TG}/zone": "a", f"{TG}/rack": "7"}
     await bench.feature("g", node, {f"{TG}/zone": "b"})
     await _until_labels(bench, node, {f"{TG}/zone": "b"})
+
+
+# -- the shipped rule for machine types, on the real one alone (D40) --------------------------------------------------
+
+
+def _pool_labels(plane: TopologyPlane, name: str) -> dict[str, str]:
+    tree: Any = plane.plane.request("GET", f"/api/v1/nodes/{name}").body
+    labels = tree["metadata"]["labels"]
+    return {key: value for key, value in labels.items() if "gpustack.ai" in key}
+
+
+@pytest.mark.peers
+def test_machines_of_a_known_type_become_part_of_a_pool_and_others_do_not(peer_plane: TopologyPlane) -> None:
+    peer_plane.add_machine("rule-amd", AMD)
+    peer_plane.add_machine("rule-intel", INTEL, machine_cores="112")
+    peer_plane.add_machine("rule-intel-untold", INTEL)
+    peer_plane.add_machine("rule-other", {**AMD, "family": "25"})
+    made = peer_plane.plane.request("POST", f"{GROUP}/nodefeaturerules", yaml.safe_load(RULE.read_text()))
+    assert made.status == 201, made.body
+    until(
+        lambda: _pool_labels(peer_plane, "rule-amd") and _pool_labels(peer_plane, "rule-intel"),
+        what="the rule has its effect",
+    )
+
+    labels = {**_pool_labels(peer_plane, "rule-amd"), "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64"}
+    (flavor,) = fed_by({**labels, "topology.gpustack.ai/profile": "fnv64-0"}, options=Options()).flavors
+    assert flavor.base == "gpustack--amd-23-49-linux-amd64-96c"
+
+    general = "general.feature.gpustack.ai"
+    assert _pool_labels(peer_plane, "rule-amd") == {
+        "gpustack.ai/managed": "true",
+        f"{general}/amd-23-49": "true",
+        f"{general}/amd-23-49.count": "96",
+    }
+    assert _pool_labels(peer_plane, "rule-intel")[f"{general}/intel-6-143.count"] == "112"
+    assert _pool_labels(peer_plane, "rule-intel-untold") == _pool_labels(peer_plane, "rule-other") == {}
 
 
 # -- definitions -----------------------------------------------------------------------------------------------------

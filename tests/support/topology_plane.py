@@ -28,6 +28,7 @@ from gitops_ctl.local.state import SystemFolder
 from gitops_ctl.local.supervise import ProcessSpec, log_tail, signal_group, tied_argv
 from gitops_ctl.local.supervisor import Job, start_supervisor, stop_supervisor
 from tests.support.cluster import ControlPlaneHandle
+from tests.support.nfd import node_feature
 from tests.support.processes import until
 
 WORKER_NAMESPACE = "gpustack-system"
@@ -92,6 +93,19 @@ class TopologyPlane:
     def add_node(self, name: str, labels: dict[str, str], *, cpu: int = 4, annotated: bool = True) -> None:
         """A ready Node with room for `cpu` CPUs; `annotated` as every kubelet's Node is."""
         add_node(self.plane, name, labels, cpu=cpu, annotated=annotated, kwok=self.kwok)
+
+    def add_machine(self, name: str, model: dict[str, str], **local: str) -> None:
+        """A Node as nfd-worker describes it: in an object of its own name, in the namespace of Node Feature Discovery."""
+        self.add_node(name, {})
+        tree = node_feature(name, name, {})
+        tree["spec"]["features"]["attributes"] = {
+            "cpu.model": {"elements": model},
+            "local.feature": {"elements": {key.replace("_", "-"): value for key, value in local.items()}},
+        }
+        made = self.plane.request(
+            "POST", f"/apis/nfd.k8s-sigs.io/v1alpha1/namespaces/{NFD_NAMESPACE}/nodefeatures", tree
+        )
+        assert made.status == 201, made.body
 
 
 def add_node(
@@ -204,9 +218,9 @@ def _running(plane: ControlPlaneHandle, *, nfd: Path, kueue: Path, kwok: bool) -
             print(log_tail(each.spec.log, lines=40))
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def peer_plane(nfd: Path, kueue: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[TopologyPlane]:
-    """Without controllers, once for each test process that asks."""
+    """Without controllers, for one module."""
     plane = started_plane(tmp_path_factory.mktemp("peers") / "plane", Options(durable=False, controllers=False))
     try:
         yield from _running(plane, nfd=nfd, kueue=kueue, kwok=False)
