@@ -10,14 +10,13 @@ from typing import Any
 import pytest
 import yaml
 
-from gitops_ctl.api.inventory import MAX_ENTRIES
 from gitops_ctl.kube.events import REPEAT_S
 from tests.support.managed_proposal import propose_and_withdraw
 from tests.support.managed_topology import peers_defined, schedule_and_retire
 from tests.support.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.product import AUTHOR, config_map, people  # noqa: F401
 from tests.support.rights import Right, denied, is_of_a_switch, needs_of, rights_of, unused
-from tests.support.sync_cluster import until
+from tests.support.sync_cluster import DEEP, until
 from tools.render_install import install_objects
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -156,9 +155,15 @@ async def shrink(managed: Managed) -> str:
     """An inventory of two shards becomes one of one; the commit that asks for it."""
     tenant = managed.tenant
     await tenant.sync(prune={"enabled": True, "maxPercent": 100})
-    many = "".join(config_map(f"many-{number}") for number in range(MAX_ENTRIES))
-    await _until_recorded(managed, await managed.push({"site/many.yaml": many}))
-    few = await managed.push(delete=["site/many.yaml"])
+    many = "".join(config_map(f"many-{number}") for number in range(250))
+    file = f"site/{DEEP}/{DEEP}/many.yaml"
+    await _until_recorded(managed, await managed.push({file: many}))
+
+    async def has_two() -> bool:
+        return bool((await tenant.sync_status())["inventory"]["shards"] == 2)
+
+    await until(has_two, what="the inventory has two shards", timeout_s=90)
+    few = await managed.push(delete=[file])
     await _until_recorded(managed, few)
     return few
 

@@ -8,7 +8,7 @@ import pytest
 
 from gitops_ctl.local.controlplane import Options
 from tests.support.cluster import ControlPlaneHandle
-from tests.support.sync_cluster import Bench, document, sync_site, until
+from tests.support.sync_cluster import DEEP, Bench, document, sync_site, until
 from tests.support.topology_plane import started_plane, stopped_plane
 
 __all__ = ["sync_site"]
@@ -68,10 +68,15 @@ def job(site: Bench) -> str:
     )
 
 
-@pytest.mark.parametrize("count", [2100, pytest.param(5000, marks=pytest.mark.soak)])
-async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_shards(site: Bench, count: int) -> None:
+@pytest.mark.parametrize(
+    ("count", "folder"),
+    [pytest.param(600, DEEP, id="600 with long paths"), pytest.param(5000, "site", id="5000", marks=pytest.mark.soak)],
+)
+async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_shards(
+    site: Bench, count: int, folder: str
+) -> None:
     parts = [site.config_map(f"n{number:04}") for number in range(count)]
-    site.push({f"part-{start:04}.yaml": "".join(parts[start : start + 100]) for start in range(0, count, 100)})
+    site.push({f"{folder}/part-{start:04}.yaml": "".join(parts[start : start + 100]) for start in range(0, count, 100)})
     site.push({"hook.yaml": job(site)})
     await site.sync(prune={"enabled": True}, wait=True, timeout="2s")
 
@@ -91,7 +96,7 @@ async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_s
     assert max(len(str(tree)) for tree in page.items) < 1_500_000
     await site.until_idle()
     site.manager.calls.clear()
-    site.push({"part-0000.yaml": "".join(parts[:50]).replace("key: '1'", "key: '2'", 1) + "".join(parts[50:100])})
+    site.push({f"{folder}/part-0000.yaml": "".join(parts[:100]).replace("key: '1'", "key: '2'", 1)})
     await site.until_ready(timeout_s=60)
     assert site.manager.calls["apply", "configmaps"] == 1
     assert site.manager.calls["update", "inventories"] == 1

@@ -40,6 +40,8 @@ CRDS = Path(__file__).resolve().parents[2] / "schemas" / "crds"
 DOMAINS = frozenset({"cisco.vk", "ops.cisco.vk", "ichor.maesh.dev", "worker.gpustack.ai"})
 """Groups that sources, syncs and proposals do without; a server in memory takes long over their definitions."""
 SOURCE = "network"
+DEEP = "/".join(letter * 250 for letter in "deep")
+"""A folder whose name takes a kilobyte in each entry of an inventory: 450 objects in it are more than one shard holds."""
 TIMING = Timing(absent_s=0.2, absent_cap_s=0.4, backoff_s=0.1, confirm_s=0.5)
 
 
