@@ -3,9 +3,6 @@
 Marked values are planted wherever the product may meet one; then everything that it says is searched for them, also in base64.
 """
 
-import asyncio
-import os
-import sys
 from base64 import b64encode
 from collections.abc import Mapping
 from pathlib import Path
@@ -15,6 +12,7 @@ import aiohttp
 import pytest
 
 from gitops_ctl.local.ports import pick_ports
+from tests.support.cli import run_cli
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import Fault
 from tests.support.manager_process import PASSWORD, Managed, managed_tenant, manager_plane  # noqa: F401
@@ -143,15 +141,8 @@ def managed_addresses(managed: Managed) -> list[str]:
 
 async def command(managed: Managed, *arguments: str, cwd: Path) -> str:
     """What a command of the product prints, on both streams."""
-    process = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-m", "gitops_ctl", *arguments),
-        stdout=asyncio.subprocess.PIPE,
-        stderr=asyncio.subprocess.STDOUT,
-        cwd=cwd,
-        env={**os.environ, "KUBECONFIG": str(managed.plane.kubeconfig)},
-    )
-    output, _ = await process.communicate()
-    return f"$ {' '.join(arguments)}\n{output.decode()}"
+    done = await run_cli(*arguments, kubeconfig=managed.plane.kubeconfig, cwd=cwd)
+    return f"$ {' '.join(arguments)}\n{done.out}{done.err}"
 
 
 async def everything_said(managed: Managed) -> dict[str, str]:

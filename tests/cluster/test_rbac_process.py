@@ -4,22 +4,22 @@ Everything with the shipped rights and the real API server; the Lease is scaled 
 """
 
 import signal
+from contextlib import aclosing
 from typing import Any
 
 import pytest
 
+from gitops_ctl.core.jsonvalue import text_at
 from tests.support.git_servers import Fault
-from tests.support.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
+from tests.support.manager_process import Managed, ManagerProcess, managed_tenant, manager_plane  # noqa: F401
 from tests.support.product import config_map, people  # noqa: F401
 from tests.support.sync_cluster import until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(420)]
 
-MANY = 400
 
-
-def many(value: str = "1") -> dict[str, str]:
-    return {"site/many.yaml": "".join(config_map(f"many-{number}", value) for number in range(MANY))}
+def many(count: int) -> dict[str, str]:
+    return {"site/many.yaml": "".join(config_map(f"many-{number}") for number in range(count))}
 
 
 async def applied(managed: Managed) -> dict[str, str]:
@@ -43,11 +43,25 @@ async def recorded(managed: Managed) -> dict[str, str]:
     return {entry["name"]: entry["uid"] for entry in entries if entry["name"].startswith("many-") and entry.get("uid")}
 
 
-async def until_some(managed: Managed, count: int = 5) -> None:
-    async def some() -> bool:
-        return len(await applied(managed)) >= count
+async def signal_in_the_apply(
+    managed: Managed, manager: ManagerProcess, number: signal.Signals, *, size: int, after: int
+) -> str:
+    """Push `size` objects, and send the signal when so many of them are there; the commit.
 
-    await until(some, what="the apply has begun", timeout_s=90)
+    By a watch: between two looks the apply could end.
+    """
+    path = f"/api/v1/namespaces/{managed.tenant.namespace}/configmaps"
+    version = (await managed.admin.list_all(path)).resource_version
+    commit = await managed.push(many(size))
+    names = set[str]()
+    async with aclosing(managed.admin.watch(path, resource_version=version, timeout_s=90)) as events:
+        async for event in events:
+            if (name := text_at(event.object, "metadata", "name")).startswith("many-"):
+                names.add(name)
+            if len(names) == after:
+                manager.signal(number)
+                return commit
+    raise AssertionError(f"only {len(names)} objects were applied")
 
 
 async def test_H14_sigterm_on_a_standby_ends_it_without_a_write(managed: Managed) -> None:
@@ -63,32 +77,33 @@ async def test_H14_sigterm_on_a_standby_ends_it_without_a_write(managed: Managed
     await managed.tenant.until_applied(commit)
 
 
+@pytest.mark.parametrize("size", [120, pytest.param(400, marks=pytest.mark.soak)])
 async def test_H14_sigterm_in_the_middle_of_an_apply_records_what_was_done_and_releases_the_lease(
-    managed: Managed,
+    managed: Managed, size: int
 ) -> None:
     first = await managed.start("first")
     await managed.tenant.until_applied(managed.tenant.root)
-    commit = await managed.push(many())
-    await until_some(managed)
-    assert await first.terminate() == 0
+    commit = await signal_in_the_apply(managed, first, signal.SIGTERM, size=size, after=5)
+    assert await first.ended() == 0
     done = await applied(managed)
     assert await recorded(managed) == done
     assert await managed.holder() == ""
     await managed.start("second")
     await managed.tenant.until_applied(commit)
     now = await applied(managed)
-    assert len(now) == MANY
+    assert len(now) == size
     assert {name: now[name] for name in done} == done
 
 
-async def test_H13_a_stopped_leader_that_goes_on_later_writes_nothing_and_ends(managed: Managed) -> None:
+@pytest.mark.parametrize("size", [20, pytest.param(400, marks=pytest.mark.soak)])
+async def test_H13_a_stopped_leader_that_goes_on_later_writes_nothing_and_ends(managed: Managed, size: int) -> None:
     old = await managed.start("old", lease_s=6.0)
     await managed.until_leads("old")
     await managed.tenant.until_applied(managed.tenant.root)
     old.signal(signal.SIGSTOP)
     await managed.start("new", lease_s=6.0)
     await managed.until_leads("new")
-    commit = await managed.push(many())
+    commit = await managed.push(many(size))
     await managed.tenant.until_applied(commit)
     managed.audit.mark()
     old.signal(signal.SIGCONT)
@@ -103,22 +118,22 @@ async def test_H13_a_stopped_leader_that_goes_on_later_writes_nothing_and_ends(m
 
 
 @pytest.mark.parametrize(
-    "count",
-    [pytest.param(1, marks=pytest.mark.soak), 60, pytest.param(250, marks=pytest.mark.soak)],
-    ids=["at the first object", "early", "late"],
+    ("size", "after"),
+    [(120, 20), *(pytest.param(400, after, marks=pytest.mark.soak) for after in (1, 60, 250))],
+    ids=["of few", "at the first object", "early", "late"],
 )
-async def test_promise_07_sigkill_in_the_middle_of_an_apply_loses_nothing(managed: Managed, count: int) -> None:
+async def test_promise_07_sigkill_in_the_middle_of_an_apply_loses_nothing(
+    managed: Managed, size: int, after: int
+) -> None:
     first = await managed.start("first", lease_s=4.0)
     await managed.tenant.until_applied(managed.tenant.root)
-    commit = await managed.push(many())
-    await until_some(managed, count)
-    first.signal(signal.SIGKILL)
+    commit = await signal_in_the_apply(managed, first, signal.SIGKILL, size=size, after=after)
     assert await first.ended() == -signal.SIGKILL
     done = await applied(managed)
     await managed.start("second", lease_s=4.0)
     await managed.tenant.until_applied(commit)
     now = await applied(managed)
-    assert len(now) == MANY
+    assert len(now) == size
     assert {name: now[name] for name in done} == done, "nothing was made again"
     assert await recorded(managed) == now
 

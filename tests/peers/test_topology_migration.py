@@ -15,7 +15,7 @@ from tests.peers.test_simulated_nodes import kwok
 from tests.support.cluster import AuditLog
 from tests.support.git_keys import SshKey
 from tests.support.kueue import BASE, is_observed, reason, totals, workload
-from tests.support.manager_process import USER, Managed, managed
+from tests.support.manager_process import LEASE, USER, Managed, managed
 from tests.support.product import people
 from tests.support.sync_cluster import until
 from tests.support.topology_plane import WORKER_NAMESPACE, TopologyPlane, topology_plane
@@ -163,6 +163,8 @@ async def _check_the_rack_comes_with_a_drain(lab: Managed, plane: TopologyPlane)
 
     await until(drains, what="the workload is evicted", timeout_s=90)
     lab.processes[-1].end()
+    # How the Lease of a dead manager runs out is shown in tests/cluster/test_rbac_process.py.
+    await admin.delete(LEASE)
     plane.kueue.stop()
     plane.kueue.start()
     await lab.start("second")

@@ -11,32 +11,32 @@ import signal
 from collections.abc import AsyncIterator, Sequence
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
+from functools import cache
 from pathlib import Path
 from typing import Any
 
 import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.installing import Tenant, tenant_objects
+from gitops_ctl.cli.installing import TENANT_MANAGER, Tenant, tenant_objects
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.local.product import PRODUCT_MANAGER, install_product, product_objects
 from tests.support.cluster import AuditLog, ControlPlaneHandle, _shared_control_plane
 from tests.support.forks import Forked
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import Authority, HttpsGitServer
 from tests.support.product import SOURCE, Product, product
-from tests.support.sync_cluster import install_crds, until
+from tests.support.sync_cluster import until
 from tests.support.whole_run import PLANE_FOLDERS
-from tools.render_install import install_objects
 
 USER = f"system:serviceaccount:{SYSTEM_NAMESPACE}:gitops-ctl-manager"
 GROUPS = ("system:serviceaccounts", f"system:serviceaccounts:{SYSTEM_NAMESPACE}", "system:authenticated")
 LEASE = f"/apis/coordination.k8s.io/v1/namespaces/{SYSTEM_NAMESPACE}/leases/gitops-ctl-manager"
-PRODUCT, TENANT = "gitops-ctl-install", "gitops-ctl-bootstrap"
 PASSWORD = "planted-git-password"
 
 
@@ -146,14 +146,12 @@ async def managed(
     async with AsyncExitStack() as stack:
         config = await load_cluster(plane.kubeconfig, allow_exec=False)
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
-        await install_crds(admin)
-        rest = [tree for tree in install_objects() if tree["kind"] not in {"CustomResourceDefinition", "Deployment"}]
-        await put_all(admin, rest, manager=PRODUCT)
+        await _install(admin)
         authority = Authority()
         certificate = authority.issue(folder)
         server = stack.enter_context(HttpsGitServer(folder, certificate, users={"controller": PASSWORD}))
         await put_all(
-            admin, [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}], manager=TENANT
+            admin, [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}], manager=TENANT_MANAGER
         )
         tenant = await stack.enter_async_context(product(admin, admin, namespace, folder, keys=keys))
         tenant.url = server.url("repo/.git")
@@ -171,7 +169,7 @@ async def managed(
             ca=authority.pem.decode(),
         )
         objects = [tree for tree in tenant_objects(wanted) if tree["kind"] not in ("GitSource", "Sync")]
-        await put_all(admin, objects, manager=TENANT)
+        await put_all(admin, objects, manager=TENANT_MANAGER)
         await tenant.source(
             credentialsSecretRef={"name": f"{SOURCE}-git"}, caConfigMapRef={"name": f"{SOURCE}-ca"}, interval="1h"
         )
@@ -191,6 +189,19 @@ async def managed(
             for tree in (await admin.list_all(sources)).items:
                 await admin.delete(f"{sources}/{text_at(tree, 'metadata', 'name')}")
             await admin.delete(f"/api/v1/namespaces/{namespace}")
+
+
+async def _install(admin: KubeClient) -> None:
+    """Once on each control plane; after that only the parameters of the policies, which tests change."""
+    if await admin.find(f"/api/v1/namespaces/{SYSTEM_NAMESPACE}") is None:
+        await install_product(admin)
+    else:
+        await put_all(admin, _parameters(), manager=PRODUCT_MANAGER)
+
+
+@cache
+def _parameters() -> tuple[JsonObject, ...]:
+    return tuple(tree for tree in product_objects() if tree["kind"] == "ConfigMap")
 
 
 async def _until_rights_hold(admin: KubeClient, namespace: str) -> None:

@@ -16,6 +16,7 @@ import yaml
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.transport import KubeClient
 from tests.support.kueue import BASE, eviction_finished, local_queue
+from tests.support.processes import pauses_s
 from tests.support.topology_plane import WORKER_NAMESPACE
 
 LEVELS = tuple(f"topology.gpustack.ai/{name}" for name in ("region", "zone", "rack"))
@@ -117,13 +118,13 @@ async def evictions_finished(client: KubeClient, namespace: str = "default") -> 
 
 
 async def _finish(client: KubeClient, path: str) -> None:
-    while True:
+    for pause_s in pauses_s():
         for tree in (await client.list_all(path)).items:
             whole: dict[str, Any] = {"apiVersion": "kueue.x-k8s.io/v1beta2", "kind": "Workload", **tree}
             if (done := eviction_finished(whole)) is not None:
                 with suppress(GitopsError):
                     await client.replace(f"{path}/{done['metadata']['name']}/status", done)
-        await asyncio.sleep(0.1)
+        await asyncio.sleep(pause_s)
 
 
 def _text(*trees: Any) -> str:
