@@ -31,6 +31,7 @@ pytestmark = pytest.mark.cluster
 
 TOKEN = "not-for-anybodys-eyes-42"
 API = "/apis/gitops-ctl.dev/v1alpha1"
+DEPLOYMENT = "/apis/apps/v1/namespaces/gitops-ctl-system/deployments/gitops-ctl-manager"
 
 
 @pytest.fixture(scope="module")
@@ -67,7 +68,9 @@ class Desk:
         return await run_cli(*arguments, *self.options, *more, kubeconfig=self.plane.kubeconfig, typed=typed)
 
     async def confirmed(self, *more: str) -> Done:
-        """In a script that knows what to expect."""
+        """In a script that knows what to expect, and installs the product only where it is missing."""
+        if self.exists(DEPLOYMENT):
+            more = (*more, "--no-install")
         done = await self.bootstrap("--expect-commit", self.root, "--expect-digest", self.digest, "--yes", *more)
         assert done.code == 0, done.err
         return done
@@ -130,7 +133,7 @@ async def test_the_first_install_shows_root_digest_and_people_asks_once_and_inst
     assert source["spec"]["trust"]["root"] == {"commit": desk.root, "policyDigest": desk.digest}
     sync = desk.get(f"{API}/namespaces/{desk.namespace}/syncs/main")
     assert (sync["spec"]["sourceRef"], sync["spec"]["path"]) == ({"name": "main"}, "site")
-    assert desk.exists("/apis/apps/v1/namespaces/gitops-ctl-system/deployments/gitops-ctl-manager")
+    assert desk.exists(DEPLOYMENT)
     assert desk.repo.head() == desk.root
 
 
@@ -196,7 +199,7 @@ async def test_another_root_is_shown_as_a_difference_and_asked_for_again(desk: D
         {"site/base.yaml": config_map("base", "2")}, author=f"{PLATFORM} <p@example.net>", signer=desk.keys[PLATFORM]
     )
     log = AuditLog(desk.plane.audit)
-    refused = await desk.bootstrap(typed="y\nn\n")
+    refused = await desk.bootstrap("--no-install", typed="y\nn\n")
     assert refused.code == 130
     assert f"          /spec/trust/root/commit: '{before}' -> '{desk.root}'" in refused.out.splitlines()
     assert refused.out.count("[y/N]") == 2

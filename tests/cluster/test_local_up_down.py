@@ -5,7 +5,6 @@ In scope: the command line, the supervisor, what happens when any process is kil
 """
 
 import asyncio
-import json
 import os
 import signal
 import subprocess
@@ -18,7 +17,9 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.local.controlplane import Options
+from gitops_ctl.local.state import SystemFolder
 from gitops_ctl.local.supervisor import Job, start_supervisor
+from tests.support.cli import Done, run_cli
 from tests.support.cluster import ControlPlaneHandle
 from tests.support.processes import is_running, processes_of, until
 
@@ -34,22 +35,22 @@ class LocalSystem:
         self.directory = directory
         self._environment = {**os.environ, "KUBEBUILDER_ASSETS": str(assets)}
 
-    def command(self, name: str, *arguments: str) -> list[str]:
+    def _arguments(self, name: str, *arguments: str) -> list[str]:
         alone = ("--no-manager",) if name == "up" else ()
-        return [sys.executable, "-m", "gitops_ctl", name, "--directory", str(self.directory), *alone, *arguments]
+        return [name, "--directory", str(self.directory), *alone, *arguments]
 
-    def run(self, name: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-        command = self.command(name, *arguments)
-        return subprocess.run(command, env=self._environment, capture_output=True, text=True, timeout=120, check=False)
+    def run(self, name: str, *arguments: str) -> Done:
+        return asyncio.run(run_cli(*self._arguments(name, *arguments), environment=self._environment))
 
     def up(self, *arguments: str) -> dict[str, Any]:
         done = self.run("up", "-o", "json", *arguments)
-        assert done.returncode == 0, done.stderr
-        state: dict[str, Any] = json.loads(done.stdout)
+        assert done.code == 0, done.err
+        state: dict[str, Any] = done.json
         return state
 
     def start_in_foreground(self) -> subprocess.Popen[bytes]:
-        return subprocess.Popen(self.command("up", "--foreground"), env=self._environment)
+        command = [sys.executable, "-m", "gitops_ctl", *self._arguments("up", "--foreground")]
+        return subprocess.Popen(command, env=self._environment)
 
     def nothing_runs(self) -> bool:
         return processes_of(str(self.directory)) == []
@@ -77,14 +78,21 @@ def system(assets: Path, tmp_path: Path) -> Iterator[LocalSystem]:
 
 
 @pytest.fixture(scope="module")
-def kept(assets: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[LocalSystem]:
-    """The local system of several tests: each begins with `up`, which starts nothing where the one before left it up."""
-    yield from _until_purged(LocalSystem(tmp_path_factory.mktemp("kept") / "system", assets))
+def kept(
+    assets: Path, control_plane: ControlPlaneHandle, tmp_path_factory: pytest.TempPathFactory
+) -> Iterator[LocalSystem]:
+    """The local system of several tests: each begins with `up`, which starts nothing where the one before left it up.
+
+    Its folder remembers the ports of the shared control plane, as if it had used them before.
+    """
+    folder = SystemFolder(tmp_path_factory.mktemp("kept") / "system")
+    folder.remember_ports(control_plane.folder.ports())
+    yield from _until_purged(LocalSystem(folder.path, assets))
 
 
 def _until_purged(system: LocalSystem) -> Iterator[LocalSystem]:
     yield system
-    assert system.run("down", "--purge").returncode == 0
+    assert system.run("down", "--purge").code == 0
     assert system.nothing_runs()
     assert not system.directory.exists()
 
@@ -99,10 +107,10 @@ def test_up_gives_a_working_kubeconfig_and_a_second_up_keeps_data_and_address(
     assert system.up() == first
 
     stopped = system.run("down")
-    assert stopped.returncode == 0
-    assert stopped.stderr == "stopped\n"
+    assert stopped.code == 0
+    assert stopped.err == "stopped\n"
     assert system.nothing_runs()
-    assert system.run("down").stderr == "nothing was up\n"
+    assert system.run("down").err == "nothing was up\n"
 
     second = system.up()
     assert second["server"] == first["server"]
@@ -141,8 +149,8 @@ def test_kill_9_of_a_component_stops_all_and_says_which(kept: LocalSystem, compo
     assert f"{component} was killed by SIGKILL; all components are stopped" in system.log()
     if component == "etcd":
         again = system.run("up")
-        assert again.returncode == 0, again.stderr
-        assert "the last run ended by itself: etcd was killed by SIGKILL" in again.stderr
+        assert again.code == 0, again.err
+        assert "the last run ended by itself: etcd was killed by SIGKILL" in again.err
 
 
 def test_a_system_that_has_an_owner_ends_with_it(control_plane: ControlPlaneHandle, tmp_path: Path) -> None:
@@ -159,7 +167,7 @@ def test_a_system_that_has_an_owner_ends_with_it(control_plane: ControlPlaneHand
 def test_down_also_stops_a_system_that_is_still_starting(system: LocalSystem) -> None:
     process = system.start_in_foreground()
     until(lambda: any("etcd" in _program(pid) for pid in processes_of(str(system.directory))))
-    assert system.run("down").stderr == "stopped\n"
+    assert system.run("down").err == "stopped\n"
     assert process.wait(timeout=20) == 0
     assert system.nothing_runs()
 
@@ -174,35 +182,27 @@ def test_an_up_beside_another_up_waits_and_gets_the_same_system_which_ctrl_c_sto
 
 
 def test_two_systems_at_once_find_their_own_ports_and_one_without_a_manager_leaves_the_product_out(
-    kept: LocalSystem, system: LocalSystem, control_plane: ControlPlaneHandle
+    kept: LocalSystem, control_plane: ControlPlaneHandle
 ) -> None:
-    first = kept.up()
-    # The ports of the first, as if this folder had used them before.
-    system.directory.mkdir()
-    (system.directory / "ports.json").write_text((kept.directory / "ports.json").read_text())
-    second = system.up()
-    assert second["server"] not in (first["server"], control_plane.url)
+    second = kept.up()
+    assert second["server"] != control_plane.url
+    assert control_plane.request("GET", "/readyz").status == 200
     assert second["manager"] == 0
-    done = subprocess.run(
-        [sys.executable, "-m", "gitops_ctl", "status", "--kubeconfig", second["kubeconfig"]],
-        capture_output=True,
-        text=True,
-        check=False,
-    )
-    assert done.returncode == 1
-    assert done.stderr.startswith("error GC2009 kind-not-served\n")
+    done = asyncio.run(run_cli("status", "--kubeconfig", second["kubeconfig"]))
+    assert done.code == 1
+    assert done.err.startswith("error GC2009 kind-not-served\n")
 
 
 def test_up_with_a_kubeconfig_starts_nothing_and_down_leaves_that_cluster_alone(
     system: LocalSystem, control_plane: ControlPlaneHandle
 ) -> None:
     done = system.run("up", "--kubeconfig", str(control_plane.kubeconfig), "-o", "json")
-    assert done.returncode == 0, done.stderr
-    state = json.loads(done.stdout)
+    assert done.code == 0, done.err
+    state = done.json
     assert state["provider"] == "external"
     assert state["server"] == control_plane.url
     assert system.nothing_runs()
-    assert system.run("down").returncode == 0
+    assert system.run("down").code == 0
     assert control_plane.request("GET", "/readyz").status == 200
 
 

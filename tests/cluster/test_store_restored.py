@@ -3,7 +3,10 @@
 In scope: H17 with etcd and kube-apiserver of its own.  The same against the double is in tests/unit/sync/test_crash.py.
 """
 
+import asyncio
+import os
 import shutil
+import signal
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
 from pathlib import Path
@@ -15,7 +18,7 @@ from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.controlplane import ControlPlane, Options
 from tests.support.cluster import ControlPlaneHandle
-from tests.support.sync_cluster import Bench, bench, until
+from tests.support.sync_cluster import DOMAINS, Bench, bench, until
 
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
@@ -42,13 +45,24 @@ async def site(plane: ControlPlane, tmp_path: Path) -> AsyncIterator[Bench]:
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
         manager = await stack.enter_async_context(KubeClient(config, component="sync-tests"))
         await admin.create("/api/v1/namespaces", {"metadata": {"name": TENANT}})
-        yield await stack.enter_async_context(bench(admin, manager, TENANT, tmp_path))
+        yield await stack.enter_async_context(bench(admin, manager, TENANT, tmp_path, but=DOMAINS))
 
 
 async def managed(site: Bench) -> dict[str, tuple[str, str]]:
     """UID and value of each managed object by name."""
     page: Any = await site.admin.list_all(site.path("configmaps"), label_selector="gitops-ctl.dev/owner")
     return {item["metadata"]["name"]: (item["metadata"]["uid"], item["data"]["key"]) for item in page.items}
+
+
+async def back_up(plane: ControlPlane, backup: Path) -> None:
+    """The files of the store at one moment, as a snapshot of its disk has them."""
+    etcd = plane.pids["etcd"]
+    os.kill(etcd, signal.SIGSTOP)
+    try:
+        await asyncio.to_thread(os.waitid, os.P_PID, etcd, os.WSTOPPED)
+        shutil.copytree(plane.folder.etcd, backup)
+    finally:
+        os.kill(etcd, signal.SIGCONT)
 
 
 async def test_H17_a_store_that_goes_back_to_a_backup_is_brought_up_to_date_and_loses_nothing(
@@ -60,9 +74,7 @@ async def test_H17_a_store_that_goes_back_to_a_backup_is_brought_up_to_date_and_
     await site.until_ready()
     await site.until_idle()
     before = await managed(site)
-    await plane.stop()
-    shutil.copytree(plane.folder.etcd, backup)
-    await plane.start()
+    await back_up(plane, backup)
     later = {f"n{number:04}.yaml": site.config_map(f"n{number:04}") for number in range(30, 40)}
     site.push({**later, "n0000.yaml": site.config_map("n0000", "2")}, delete=["n0001.yaml"])
     await site.until_ready(timeout_s=90)

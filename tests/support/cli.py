@@ -1,6 +1,6 @@
 """Runs commands as a person does: a process of its own, its output and its exit code.
 
-The process is one of forks.py; the demos and tests/cluster/test_local_up_down.py start the program from nothing.
+The process is one of forks.py; the demos, and `up --foreground` in tests/cluster/test_local_up_down.py, start the program from nothing.
 """
 
 import asyncio
