@@ -283,6 +283,6 @@ async def test_an_unsigned_root_and_control_characters_in_it_are_shown_for_what_
 async def test_the_manager_gets_the_image_that_is_named_and_keeps_it_when_none_is(desk: Desk) -> None:
     image = "registry.example.net:5000/gitops-ctl:0.1.0"
     for options in (("--image", image), ()):
-        await desk.confirmed(*options)
-        manager = desk.get("/apis/apps/v1/namespaces/gitops-ctl-system/deployments/gitops-ctl-manager")
-        assert [one["image"] for one in manager["spec"]["template"]["spec"]["containers"]] == [image]
+        done = await desk.bootstrap("--expect-commit", desk.root, "--expect-digest", desk.digest, "--yes", *options)
+        assert done.code == 0, done.err
+        assert [one["image"] for one in desk.get(DEPLOYMENT)["spec"]["template"]["spec"]["containers"]] == [image]

@@ -31,6 +31,7 @@ from tests.support.forks import Forked
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import Authority, HttpsGitServer
 from tests.support.product import SOURCE, Product, product
+from tests.support.rights import denied
 from tests.support.sync_cluster import until
 from tests.support.whole_run import PLANE_FOLDERS
 
@@ -142,7 +143,7 @@ async def put_all(client: KubeClient, trees: Sequence[JsonObject], *, manager: s
 async def managed(
     plane: ControlPlaneHandle, namespace: str, folder: Path, *, keys: dict[str, SshKey]
 ) -> AsyncIterator[Managed]:
-    """Install the product as shipped, less its Deployment, and one tenant; nothing runs yet."""
+    """Install the product as shipped, less its Deployment, and one tenant; nothing runs yet.  A 403 of a manager fails the test."""
     async with AsyncExitStack() as stack:
         config = await load_cluster(plane.kubeconfig, allow_exec=False)
         admin = await stack.enter_async_context(KubeClient(config, component="tests"))
@@ -177,7 +178,9 @@ async def managed(
         made = Managed(plane, admin, tenant, server, folder, AuditLog(plane.audit))
         try:
             await _until_rights_hold(admin, namespace)
+            whole = AuditLog(plane.audit)
             yield made
+            assert _denied_in(whole, namespace) == []
         finally:
             for process in made.processes:
                 process.end()
@@ -189,6 +192,12 @@ async def managed(
             for tree in (await admin.list_all(sources)).items:
                 await admin.delete(f"{sources}/{text_at(tree, 'metadata', 'name')}")
             await admin.delete(f"/api/v1/namespaces/{namespace}")
+
+
+def _denied_in(log: AuditLog, namespace: str) -> list[tuple[str, str, str]]:
+    """What the managers were refused; but not about what earlier tenants have left, whose rights go with their namespaces."""
+    found = denied(log.entries(user=USER))
+    return [one for one in found if namespace in one[1] or "/namespaces/managed-" not in one[1]]
 
 
 async def _install(admin: KubeClient) -> None:
