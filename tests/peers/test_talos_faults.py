@@ -15,7 +15,7 @@ from gitops_ctl.netpb.talos.machine import machine_pb2
 from gitops_ctl.talos import client as client_module
 from gitops_ctl.talos.errors import AnswerUnusable, ApplyUnknown, MachineUnreachable, NotAuthorised
 from gitops_ctl.talos.machineconfig import config_hash, edited
-from tests.support.processes import processes_of, until
+from tests.support.processes import is_running, until
 from tests.support.talos_bench import (
     IMAGE,
     MachineBench,
@@ -287,8 +287,9 @@ def test_a_machine_ends_when_whoever_started_it_is_gone(tmp_path):
         "import sys; from pathlib import Path; from tests.support.talos_peer import start_machine\n"
         "from tests.support.talos_pki import TalosPki; from tests.support.talos_configs import machine_config\n"
         "folder = Path(sys.argv[1]); pki = TalosPki(folder)\n"
-        "start_machine(folder, name='lonely', role='worker', pki=pki, config=machine_config('worker')).start()\n"
+        "machine = start_machine(folder, name='lonely', role='worker', pki=pki, config=machine_config('worker'))\n"
+        "machine.start(); (folder / 'pid').write_text(str(machine.pid))\n"
         "import os; os._exit(0)\n"
     )
     subprocess.run([sys.executable, "-c", owner, str(tmp_path)], cwd=ROOT, check=True, timeout=60)
-    until(lambda: processes_of(str(tmp_path / "lonely.json")) == [], what="the machine to end")
+    until(lambda: not is_running(int((tmp_path / "pid").read_text())), what="the machine to end")

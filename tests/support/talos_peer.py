@@ -8,15 +8,17 @@ with start_machine(tmp_path, name="north-cp-1", role="controlplane", pki=pki, co
 import base64
 import json
 import os
-import subprocess
-import sys
+import signal
 import urllib.request
 from pathlib import Path
 from types import TracebackType
 from typing import Any
 
 from gitops_ctl.local.ports import pick_ports
+from tests.support.forks import Forked
+from tests.support.processes import until
 from tests.support.talos_pki import TalosPki
+from tools.peers.talos.__main__ import main
 
 ROOT = Path(__file__).parents[2]
 
@@ -33,7 +35,7 @@ class TalosPeer:
         self._arguments = arguments
         self.admin_address = admin
         self._log = folder / f"{name}.log"
-        self._process: subprocess.Popen[bytes] | None = None
+        self._process: Forked | None = None
 
     def __enter__(self) -> "TalosPeer":
         self.start()
@@ -47,11 +49,20 @@ class TalosPeer:
     def start(self) -> None:
         """Boot; what was saved is what it boots with."""
         assert self._process is None
-        with self._log.open("ab") as log:
-            self._process = subprocess.Popen(self._arguments, cwd=ROOT, stdout=subprocess.PIPE, stderr=log)
-        assert self._process.stdout is not None
-        line = self._process.stdout.readline()
-        assert line == b"ready\n", self._log.read_text()
+        self._log.write_bytes(b"")
+        process = self._process = Forked(main, self._arguments, log=self._log)
+
+        def is_ready() -> bool:
+            return "ready" in self._log.read_text().splitlines()
+
+        until(lambda: is_ready() or process.poll() is not None, timeout_s=60, what=f"{self.name} boots")
+        assert is_ready(), self._log.read_text()
+
+    @property
+    def pid(self) -> int:
+        """Of its process, while it runs."""
+        assert self._process is not None
+        return self._process.pid
 
     def stop(self) -> None:
         """End the process in order."""
@@ -113,16 +124,10 @@ class TalosPeer:
         self._request("POST", "/machine", {"order": order, **members})
 
     def _end(self, *, kill: bool) -> None:
-        if self._process is None:
-            return
-        if kill:
-            self._process.kill()
-        else:
-            self._process.terminate()
-        self._process.wait(10)
-        assert self._process.stdout is not None
-        self._process.stdout.close()
-        self._process = None
+        process, self._process = self._process, None
+        if process is not None and process.poll() is None:
+            os.kill(process.pid, signal.SIGKILL if kill else signal.SIGTERM)
+            until(lambda: process.poll() is not None, timeout_s=10, what=f"{self.name} ends")
 
     def _request(self, method: str, path: str, body: object = None) -> dict[str, Any]:
         data = None if body is None else json.dumps(body).encode()
@@ -158,10 +163,9 @@ def start_machine(
     (folder / f"{name}.json").write_text(json.dumps(state))
     certificate, key = pki.server(name)
     address, admin = (f"127.0.0.1:{port}" for port in pick_ports(2))
-    arguments = [sys.executable, "-m", "tools.peers.talos", f"--state={folder / f'{name}.json'}"]
+    arguments = [f"--state={folder / f'{name}.json'}"]
     arguments += [f"--listen={address}", f"--admin={admin}", f"--ca={pki.ca_path}"]
     arguments += [f"--certificate={certificate}", f"--key={key}"]
-    arguments.append(f"--owner={os.getpid()}")
     if kubeconfig is not None:
         arguments.append(f"--kubeconfig={kubeconfig}")
     return TalosPeer(folder=folder, name=name, role=role, arguments=arguments, address=address, admin=admin)

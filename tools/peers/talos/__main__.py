@@ -2,8 +2,8 @@
 
 import argparse
 import asyncio
-import os
 import signal
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -55,7 +55,7 @@ async def serve(arguments: argparse.Namespace) -> None:
     end = asyncio.Event()
     for number in (signal.SIGTERM, signal.SIGINT):
         asyncio.get_running_loop().add_signal_handler(number, end.set)
-    tasks = {asyncio.create_task(end.wait()), asyncio.create_task(_orphaned(arguments.owner)), controller}
+    tasks = {asyncio.create_task(end.wait()), controller}
     await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
     for task in tasks:
         task.cancel()
@@ -64,12 +64,6 @@ async def serve(arguments: argparse.Namespace) -> None:
     front.cut()
     await runner.cleanup()
     await server.stop(grace=None)
-
-
-async def _orphaned(owner: int) -> None:
-    """Until the process that started this one is gone."""
-    while not owner or os.getppid() == owner:  # noqa: ASYNC110  nobody tells a process that its parent is gone
-        await asyncio.sleep(1)
 
 
 async def _controlled(machine: Machine, kubeconfig: Path | None) -> None:
@@ -84,7 +78,7 @@ def _address(text: str) -> tuple[str, int]:
     return host, int(port)
 
 
-def main() -> None:
+def main(argv: Sequence[str] | None = None) -> int:
     """The program."""
     parser = argparse.ArgumentParser(prog="python -m tools.peers.talos")
     parser.add_argument("--state", type=Path, required=True)
@@ -93,11 +87,11 @@ def main() -> None:
     parser.add_argument("--ca", type=Path, required=True)
     parser.add_argument("--certificate", type=Path, required=True)
     parser.add_argument("--key", type=Path, required=True)
-    parser.add_argument("--owner", type=int, default=0, help="end when this is no longer the parent process")
     parser.add_argument(
         "--kubeconfig", type=Path, help="administrator of the target cluster; without it nothing is created"
     )
-    asyncio.run(serve(parser.parse_args()))
+    asyncio.run(serve(parser.parse_args(argv)))
+    return 0
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ class Proxy:
 
     @cached_property
     def file(self) -> str:
-        """The configuration of kube-proxy that its ConfigMap has.  Written once: whoever waits for a change looks at it again and again."""
+        """The configuration of kube-proxy that its ConfigMap has.  Written once: its checksum is part of many answers."""
         head = {"apiVersion": "kubeproxy.config.k8s.io/v1alpha1", "kind": "KubeProxyConfiguration", "mode": self.mode}
         return yaml.safe_dump({**head, **(self.config or {})})
 

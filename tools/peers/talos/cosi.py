@@ -1,7 +1,7 @@
 """The state service: resources that follow from the active configuration; reading only."""
 
 import hashlib
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -42,64 +42,90 @@ class Held:
         )
 
 
-def resources(machine: Machine) -> dict[tuple[str, str], dict[str, Held]]:
-    """Everything that can be read, by namespace and type, then by id."""
+def _configs(machine: Machine) -> dict[str, Held]:
+    texts = {"v1alpha1": machine.active.text, "persistent": machine.state.persistent}
     return {
-        ("config", "MachineConfigs.config.talos.dev"): {
-            name: Held(config_pb2.MachineConfigSpec(yaml_marshalled=text), text.decode())
-            for name, text in (("v1alpha1", machine.active.text), ("persistent", machine.state.persistent))
-        },
-        ("config", "MachineTypes.config.talos.dev"): {
-            "machine-type": Held(config_pb2.MachineTypeSpec(machine_type=machine.machine_type_number))
-        },
-        ("runtime", "Services.v1alpha1.talos.dev"): {
-            name: Held(v1alpha1_pb2.ServiceSpec(running=service.running, healthy=service.healthy))
-            for name, service in machine.services().items()
-        },
-        ("runtime", "BootIDs.runtime.talos.dev"): {"boot-id": Held(runtime_pb2.BootIDSpec(boot_id=machine.boot_id))},
-        ("runtime", "MachineStatuses.runtime.talos.dev"): {"machine": Held(runtime_pb2.MachineStatusSpec(stage=4))},
-        **_kubernetes(machine),
-        **_control_plane(machine),
+        name: Held(config_pb2.MachineConfigSpec(yaml_marshalled=text), text.decode()) for name, text in texts.items()
     }
 
 
-def _kubernetes(machine: Machine) -> dict[tuple[str, str], dict[str, Held]]:
-    port, name = machine.active.kubeprism_port, machine.state.nodename
-    config = k8s_pb2.KubePrismConfigSpec(host="127.0.0.1", port=port or 0)
+def _services(machine: Machine) -> dict[str, Held]:
+    return {
+        name: Held(v1alpha1_pb2.ServiceSpec(running=service.running, healthy=service.healthy))
+        for name, service in machine.services().items()
+    }
+
+
+def _prism_configs(machine: Machine) -> dict[str, Held]:
+    port = machine.active.kubeprism_port
+    return {"k8s-loadbalancer-config": Held(k8s_pb2.KubePrismConfigSpec(host="127.0.0.1", port=port))} if port else {}
+
+
+def _prism_statuses(machine: Machine) -> dict[str, Held]:
+    port = machine.active.kubeprism_port
     status = k8s_pb2.KubePrismStatusesSpec(host=f"127.0.0.1:{port}", healthy=machine.staging.kubeprism_healthy)
-    ready = machine.services().get("kubelet") is not None
+    return {"k8s-loadbalancer": Held(status)} if port else {}
+
+
+def _node_statuses(machine: Machine) -> dict[str, Held]:
+    name = machine.state.nodename
+    return {name: Held(k8s_pb2.NodeStatusSpec(nodename=name, node_ready="kubelet" in machine.services()))}
+
+
+def _static_pods(machine: Machine) -> dict[str, Held]:
     return {
-        ("k8s", f"KubePrismConfigs.{_K8S}"): {"k8s-loadbalancer-config": Held(config)} if port else {},
-        ("k8s", f"KubePrismStatuses.{_K8S}"): {"k8s-loadbalancer": Held(status)} if port else {},
-        ("k8s", f"Nodenames.{_K8S}"): {"nodename": Held(k8s_pb2.NodenameSpec(nodename=name))},
-        ("k8s", f"NodeStatuses.{_K8S}"): {name: Held(k8s_pb2.NodeStatusSpec(nodename=name, node_ready=ready))},
-        ("k8s", f"StaticPodStatuses.{_K8S}"): {
-            pod: Held(k8s_pb2.StaticPodStatusSpec(pod_status=_struct({"conditions": [_ready(is_ready)]})))
-            for pod, is_ready in machine.static_pods().items()
-        },
+        pod: Held(k8s_pb2.StaticPodStatusSpec(pod_status=_struct({"conditions": [_ready(is_ready)]})))
+        for pod, is_ready in machine.static_pods().items()
     }
 
 
-def _control_plane(machine: Machine) -> dict[tuple[str, str], dict[str, Held]]:
-    is_control_plane = machine.machine_type == "controlplane"
-    proxy, manifests = machine.active.proxy, machine.manifests()
+def _bootstrap_configs(machine: Machine) -> dict[str, Held]:
+    proxy = machine.active.proxy
     config = k8s_pb2.BootstrapManifestsConfigSpec(
         proxy_enabled=proxy.enabled,
         proxy_image=proxy.image,
         proxy_config=_struct(proxy.config) if proxy.config is not None else None,
         proxy_config_checksum=checksum(proxy),
     )
-    status = k8s_pb2.ManifestStatusSpec(manifests_applied=machine.manifests_applied)
+    return {"manifests": Held(config)} if machine.machine_type == "controlplane" else {}
+
+
+def _manifests(machine: Machine) -> dict[str, Held]:
     return {
-        ("controlplane", f"BootstrapManifestsConfigs.{_K8S}"): {"manifests": Held(config)} if is_control_plane else {},
-        ("controlplane", f"Manifests.{_K8S}"): {
-            name: Held(
-                k8s_pb2.ManifestSpec(items=[k8s_pb2.SingleManifest(object=_struct(item)) for item in items]), items
-            )
-            for name, items in manifests.items()
-        },
-        ("controlplane", f"ManifestStatuses.{_K8S}"): {"manifests": Held(status)} if is_control_plane else {},
+        name: Held(k8s_pb2.ManifestSpec(items=[k8s_pb2.SingleManifest(object=_struct(item)) for item in items]), items)
+        for name, items in machine.manifests().items()
     }
+
+
+def _manifest_statuses(machine: Machine) -> dict[str, Held]:
+    status = k8s_pb2.ManifestStatusSpec(manifests_applied=machine.manifests_applied)
+    return {"manifests": Held(status)} if machine.machine_type == "controlplane" else {}
+
+
+RESOURCES: dict[tuple[str, str], Callable[[Machine], dict[str, Held]]] = {
+    ("config", "MachineConfigs.config.talos.dev"): _configs,
+    ("config", "MachineTypes.config.talos.dev"): lambda machine: {
+        "machine-type": Held(config_pb2.MachineTypeSpec(machine_type=machine.machine_type_number))
+    },
+    ("runtime", "Services.v1alpha1.talos.dev"): _services,
+    ("runtime", "BootIDs.runtime.talos.dev"): lambda machine: {
+        "boot-id": Held(runtime_pb2.BootIDSpec(boot_id=machine.boot_id))
+    },
+    ("runtime", "MachineStatuses.runtime.talos.dev"): lambda _: {
+        "machine": Held(runtime_pb2.MachineStatusSpec(stage=4))
+    },
+    ("k8s", f"KubePrismConfigs.{_K8S}"): _prism_configs,
+    ("k8s", f"KubePrismStatuses.{_K8S}"): _prism_statuses,
+    ("k8s", f"Nodenames.{_K8S}"): lambda machine: {
+        "nodename": Held(k8s_pb2.NodenameSpec(nodename=machine.state.nodename))
+    },
+    ("k8s", f"NodeStatuses.{_K8S}"): _node_statuses,
+    ("k8s", f"StaticPodStatuses.{_K8S}"): _static_pods,
+    ("controlplane", f"BootstrapManifestsConfigs.{_K8S}"): _bootstrap_configs,
+    ("controlplane", f"Manifests.{_K8S}"): _manifests,
+    ("controlplane", f"ManifestStatuses.{_K8S}"): _manifest_statuses,
+}
+"""Everything that can be read, by namespace and type: what gives the resources of a machine by their ids."""
 
 
 def _struct(tree: dict[str, Any]) -> struct_pb2.Struct:
@@ -113,7 +139,7 @@ def _ready(is_ready: bool) -> dict[str, str]:
 
 
 class StateService(state_pb2_grpc.StateServicer):
-    """Answers from `resources`."""
+    """Answers from `RESOURCES`."""
 
     def __init__(self, machine: Machine, *, front: Front, faults: Faults) -> None:
         self._machine = machine
@@ -165,19 +191,18 @@ class StateService(state_pb2_grpc.StateServicer):
         if request.namespace not in NAMESPACES:
             text = f'namespace "{request.namespace}" is not supported'
             await context.abort(grpc.StatusCode.PERMISSION_DENIED, text)
-        found = resources(self._machine).get((request.namespace, request.type))
-        if found is None:
+        if (request.namespace, request.type) not in RESOURCES:
             text = f'resource type "{request.type}" is not supported'
             await context.abort(grpc.StatusCode.PERMISSION_DENIED, text)
         if request.type in SENSITIVE and ADMIN not in roles:
             await context.abort(grpc.StatusCode.PERMISSION_DENIED, "not authorized")
+        found = RESOURCES[request.namespace, request.type](self._machine)
         await self._faults.before(method, context)
         await self._faults.after(method)
-        assert found is not None
         return found
 
     def _watched(self, request: state_pb2.WatchRequest) -> dict[str, Held]:
-        found = resources(self._machine)[request.namespace, request.type]
+        found = RESOURCES[request.namespace, request.type](self._machine)
         return {name: held for name, held in found.items() if not request.HasField("id") or name == request.id}
 
     def _differs(self, request: state_pb2.WatchRequest, known: dict[str, bytes]) -> bool:

@@ -1,7 +1,6 @@
 """One machine at run time: its configurations, and everything that follows from the active one."""
 
 import asyncio
-import contextlib
 import time
 import uuid
 from collections.abc import Callable
@@ -49,10 +48,9 @@ class Machine:
         self.staging = Staging()
         self.manifests_applied: tuple[str, ...] = ()
         self.applying = False
-        self._condition = asyncio.Condition()
+        self._changed = asyncio.Event()
         self._rollback: asyncio.Task[None] | None = None
         self._before_try: bytes = b""
-        self._notifying: set[asyncio.Task[None]] = set()
         self.boot()
 
     def boot(self) -> None:
@@ -95,7 +93,9 @@ class Machine:
             self.state.persistent = config.text
         self.state.applies.append({"mode": mode, "sha256": sha256(config.text)})
         self.state.save()
-        if mode != "STAGED":
+        if mode == "STAGED":
+            self.changed()
+        else:
             self._activate(config)
 
     def cancel_rollback(self) -> None:
@@ -126,21 +126,13 @@ class Machine:
 
     def changed(self) -> None:
         """Wake everybody who waits for a change."""
-        task = asyncio.create_task(self._notify())
-        self._notifying.add(task)
-        task.add_done_callback(self._notifying.discard)
+        self._changed.set()
+        self._changed.clear()
 
-    async def wait_until(self, predicate: Callable[[], bool], *, timeout_s: float | None = None) -> None:
-        """Return when the predicate holds; it is looked at after every change, and ten times a second for what time changes."""
-        async with asyncio.timeout(timeout_s):
-            while not predicate():
-                async with self._condition:
-                    with contextlib.suppress(TimeoutError):
-                        await asyncio.wait_for(self._condition.wait(), 0.1)
-
-    async def _notify(self) -> None:
-        async with self._condition:
-            self._condition.notify_all()
+    async def wait_until(self, predicate: Callable[[], bool]) -> None:
+        """Return when the predicate holds; it is looked at after every change."""
+        while not predicate():
+            await self._changed.wait()
 
     def _activate(self, config: Config) -> None:
         now = time.monotonic()
@@ -149,6 +141,9 @@ class Machine:
             self._services_from = now + self.staging.restart_s
         self.active = config
         self.changed()
+        # What time alone changes.
+        for due in (self._render_at, self._services_from):
+            asyncio.get_running_loop().call_at(due, self.changed)
 
     async def _roll_back(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
