@@ -1,6 +1,7 @@
 """Connections to real machines, over the Talos API."""
 
 from contextlib import AbstractAsyncContextManager
+from functools import lru_cache
 
 from gitops_ctl.cni.worker.machine import Connect, MachineLink, MachineSpec
 from gitops_ctl.core.clock import Clock
@@ -10,11 +11,13 @@ from gitops_ctl.talos.talosconfig import parse_talosconfig
 
 def talos_machines(clock: Clock) -> Connect:
     """Opens a connection per use; errors of the talosconfig or the address come before anything is sent."""
+    # By its text: one that was replaced counts at once.
+    parsed = lru_cache(maxsize=8)(parse_talosconfig)
 
     def connect(spec: MachineSpec, talosconfig: bytes) -> AbstractAsyncContextManager[MachineLink]:
         return TalosClient.connect(
             spec.address,
-            talosconfig=parse_talosconfig(talosconfig),
+            talosconfig=parsed(talosconfig),
             clock=clock,
             expect=spec.expected,
             endpoint=spec.endpoint,

@@ -103,6 +103,7 @@ class ClusterUnit:
         self._seen_s: dict[str, float] = {}
         self._written_s = -ports.pace.write_s
         self._statuses = Statuses(ports.own)
+        self._read: tuple[Sequence[JsonObject], Sequence[Operation]] = ((), ())
         self._admin = b""
         self._look: TargetLook | None = None
         self._service: ServiceObservation | None = None
@@ -196,10 +197,11 @@ class ClusterUnit:
         return self._world.cluster(self.key) or EMPTY
 
     def _operation(self) -> Operation | None:
-        found = [
-            operation for tree in self._world.operations(self.key) if (operation := operation_of(tree)) is not None
-        ]
-        return chosen_operation(found, lock=text_at(self._cluster(), "status", "lock", "operationUID"))
+        """The one that is observed.  Every round asks for it, so the operations are read anew only when they differ."""
+        trees = self._operations()
+        if trees != self._read[0]:
+            self._read = trees, [operation for tree in trees if (operation := operation_of(tree)) is not None]
+        return chosen_operation(self._read[1], lock=text_at(self._cluster(), "status", "lock", "operationUID"))
 
     def _operations(self) -> Sequence[JsonObject]:
         return self._world.operations(self.key)
