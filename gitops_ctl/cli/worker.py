@@ -49,6 +49,7 @@ class Settings:
     interval_s: float
     health: str
     metrics: str = ""
+    write_s: float | None = None
 
 
 @click.group()
@@ -91,6 +92,11 @@ worker.add_command(device)
     show_default=True,
     help="Seconds between two looks while an operation runs.",
 )
+@click.option(
+    "--observation-write-interval",
+    type=click.FloatRange(0.5, 60.0),
+    help="Least seconds between two writes of what was seen; as between two looks when left out.",
+)
 @click.option("--health-address", default="127.0.0.1:0", show_default=True)
 @click.option("--metrics-address", default="", help="Serve /metrics here; off when left out.")
 @click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
@@ -104,6 +110,7 @@ def cluster(  # noqa: PLR0913  each is an option
     service_probe: "When",
     service_probe_port: int,
     observation_interval: float,
+    observation_write_interval: float | None,
     health_address: str,
     metrics_address: str,
     log_level: str,
@@ -122,6 +129,7 @@ def cluster(  # noqa: PLR0913  each is an option
         interval_s=observation_interval,
         health=health_address,
         metrics=metrics_address,
+        write_s=observation_write_interval,
     )
     return asyncio.run(run_worker(settings))
 
@@ -169,7 +177,7 @@ def make_ports(own: KubeClient, settings: Settings, metrics: WorkerMetrics) -> "
     from gitops_ctl.cni.worker.probe import ProbeOptions  # noqa: PLC0415 - as above
     from gitops_ctl.cni.worker.unit import Pace, Ports  # noqa: PLC0415 - as above
 
-    pace = Pace(look_s=settings.interval_s, write_s=settings.interval_s)
+    pace = Pace(look_s=settings.interval_s, write_s=settings.write_s or settings.interval_s)
 
     return Ports(
         own=own,

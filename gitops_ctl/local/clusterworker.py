@@ -74,6 +74,7 @@ def worker_process(  # noqa: PLR0913  each is an option of the command
     clock: Clock,
     probe_port: int = 0,
     interval_s: float = 10.0,
+    write_s: float = 10.0,
 ) -> ProcessSpec:
     """The worker of a namespace with a kubeconfig of its own.
 
@@ -82,6 +83,7 @@ def worker_process(  # noqa: PLR0913  each is an option of the command
         credentials: where `mount_credentials` put the files.
         probe_port: port at which the Service `kubernetes` is asked; 0 for its own.
         interval_s: between two looks while an operation runs.
+        write_s: between two writes of what was seen, at least.
     """
     groups = ("system:serviceaccounts", f"system:serviceaccounts:{namespace}", "system:authenticated")
     kubeconfig = issue_kubeconfig(
@@ -90,6 +92,7 @@ def worker_process(  # noqa: PLR0913  each is an option of the command
     options = (
         *(f"--kubeconfig={kubeconfig}", f"--namespace={namespace}", f"--credentials-dir={credentials}"),
         *("--service-probe=on", f"--service-probe-port={probe_port}", f"--observation-interval={interval_s:g}"),
+        f"--observation-write-interval={write_s:g}",
     )
     argv = (sys.executable, "-P", "-m", "gitops_ctl", "worker", "cluster", *options)
     return ProcessSpec(f"worker-{namespace}", argv, folder.logs / f"worker-{namespace}.log", grace_s=30.0)

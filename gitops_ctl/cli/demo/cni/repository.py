@@ -14,7 +14,11 @@ FOLDER: Final = "clusters/north"
 CLUSTER_FILE: Final = f"{FOLDER}/cluster.yaml"
 VALUES_FILE: Final = "values/north/cilium.yaml"
 TEAM: Final = Team(
-    NAMESPACE, "network", FOLDER, rights=(may_apply("ichor.maesh.dev", "talosclusters", "talosmachines"),)
+    NAMESPACE,
+    "network",
+    FOLDER,
+    rights=(may_apply("ichor.maesh.dev", "talosclusters", "talosmachines"),),
+    interval="60s",
 )
 _MACHINES_FILE: Final = f"{FOLDER}/machines.yaml"
 

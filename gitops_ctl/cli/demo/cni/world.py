@@ -102,6 +102,7 @@ async def _start_worker(stage: Stage, own: Cluster, target: Cluster, *, taloscon
             credentials=mounted,
             clock=stage.clock,
             probe_port=forwarder.port,
-            interval_s=1.0,
+            interval_s=5.0,
+            write_s=0.5,
         )
     )
