@@ -8,6 +8,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.cni.worker.effects import Waits
 from gitops_ctl.core.conditions import condition_of
 from gitops_ctl.local.targetcluster import CONTROL_PLANES, WORKERS
 from tests.support.switch_plane import Plane
@@ -64,7 +65,13 @@ async def test_there_and_back_on_real_components(target_world: TargetWorld) -> N
         await plane.kill()
 
 
-async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end(target_world: TargetWorld) -> None:
+@pytest.mark.parametrize(
+    "waits",
+    [pytest.param(Waits(settle_s=4, foreign_s=2), id="short"), pytest.param(None, id="full", marks=pytest.mark.soak)],
+)
+async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end(
+    target_world: TargetWorld, waits: Waits | None
+) -> None:
     world = target_world
     git = Git("enabled", annotated=False, namespace=world.namespace, more=MORE)
     plane = Plane(world.own, world.namespace, git)
@@ -84,8 +91,8 @@ async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end
         worker.kill()
         await plane.kill()
         await asyncio.sleep(0)
-        # Where the claim was written and the apply not sent, the time of an apply passes before anybody goes on: no need to look all along.
-        world.start_worker("--observation-interval=6")
+        # Where the claim was written and the apply not sent, the time of an apply passes before anybody goes on.
+        world.start_worker(waits=waits)
         await plane.start()
         plane.publish()
         done = await plane.reached("Succeeded", timeout_s=300)

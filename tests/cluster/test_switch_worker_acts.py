@@ -158,7 +158,7 @@ async def test_after_a_manifest_sync_that_pruned_talos_makes_the_objects_itself(
 async def test_trap_8_the_service_is_asked_where_the_worker_runs(target_world: TargetWorld) -> None:
     world = target_world
     await world.forwarder.stop()
-    world.start_worker()
+    world.start_worker("--observation-interval=1")
     await world.begin()
     await world.ask(PROBE)
 

@@ -141,7 +141,7 @@ async def test_one_hanging_machine_delays_no_other(target_world: TargetWorld) ->
 
 
 async def test_an_idle_worker_writes_nothing(target_world: TargetWorld) -> None:
-    worker = target_world.start_worker()
+    worker = target_world.start_worker("--observation-interval=1")
     await target_world.begin()
     await target_world.observed(1)
     await target_world.ask()

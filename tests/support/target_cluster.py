@@ -13,6 +13,7 @@ import signal
 from collections.abc import AsyncIterator, Iterator
 from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,6 +21,7 @@ import pytest
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.main import run
+from gitops_ctl.cni.worker.effects import Waits
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -43,6 +45,7 @@ from gitops_ctl.local.targetcluster import (
 from gitops_ctl.talos.machineconfig import config_hash, edited
 from tests.support.cluster import _RUNNER, AuditLog, ControlPlaneHandle
 from tests.support.forks import Forked
+from tests.support.switch_hasty import run_with
 from tests.support.sync_cluster import install_crds, until
 from tests.support.talos_configs import machine_config
 from tests.support.talos_peer import TalosPeer, start_machine
@@ -57,7 +60,8 @@ SYSTEM = "/api/v1/namespaces/kube-system"
 APPS = "/apis/apps/v1/namespaces/kube-system"
 BINDING = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/kube-proxy"
 INVENTORY = f"{SYSTEM}/configmaps/talos-bootstrap-manifests-inventory"
-SPEED = 1.0
+PACE = ("--observation-interval=5", "--observation-write-interval=0.5")
+"""Questions and changes are answered soon; looks that nobody asked for are rare."""
 
 
 @dataclass
@@ -100,8 +104,7 @@ class TargetWorld:
     workers: list[WorkerProcess] = field(default_factory=list)
     members: dict[str, Any] = field(default_factory=dict)
     uid: str = ""
-    # Another one in each test: Talos' controller makes the objects anew only when what it renders has changed.
-    image: str = field(default_factory=lambda: f"registry.k8s.io/kube-proxy:v1.36.3-{os.urandom(4).hex()}")
+    image: str = ""
 
     # The worker.
 
@@ -113,17 +116,17 @@ class TargetWorld:
     def user(self) -> str:
         return f"system:serviceaccount:{self.namespace}:gitops-ctl-worker"
 
-    def start_worker(self, *options: str, probe: str = "on") -> WorkerProcess:
-        """Start it under the rights of the chart."""
+    def start_worker(self, *options: str, probe: str = "on", waits: Waits | None = None) -> WorkerProcess:
+        """Start it under the rights of the chart; `waits` in the place of its own."""
         groups = ("system:serviceaccounts", f"system:serviceaccounts:{self.namespace}", "system:authenticated")
         kubeconfig = self.own_plane.kubeconfig_for(self.user, groups)
         log = self.folder / f"worker-{len(self.workers)}.log"
         argv = (
             *("worker", "cluster", f"--kubeconfig={kubeconfig}"),
-            *(f"--namespace={self.namespace}", f"--credentials-dir={self.mounts}", f"--observation-interval={SPEED}"),
+            *(f"--namespace={self.namespace}", f"--credentials-dir={self.mounts}", *PACE),
             *(f"--service-probe={probe}", f"--service-probe-port={self.forwarder.port}", *options),
         )
-        made = WorkerProcess(Forked(run, argv, log=log), log)
+        made = WorkerProcess(Forked(partial(run_with, waits) if waits else run, argv, log=log), log)
         self.workers.append(made)
         return made
 
@@ -249,18 +252,32 @@ class TargetWorld:
             spec = {"clusterRef": {"name": CLUSTER}, "address": machine.address, "role": machine.role}
             await self._make("talosmachines", "TalosMachine", name, spec)
 
-    async def clean(self) -> None:
-        """Machines as they were installed with kube-proxy, Cilium beside it, and no inventory of an earlier test."""
-        paths = [f"{APPS}/daemonsets/kube-proxy", f"{SYSTEM}/serviceaccounts/kube-proxy", BINDING, INVENTORY]
-        listed = await self.admin.list_all(f"{SYSTEM}/configmaps")
-        names = [str(item["metadata"]["name"]) for item in listed.items]  # type: ignore[index,call-overload]
-        paths += [f"{SYSTEM}/configmaps/{name}" for name in names if name.startswith("kube-proxy")]
-        for path in paths:
-            await self.admin.delete(path)
+    async def clean(self, peers: "Peers") -> None:
+        """Machines as they were installed with kube-proxy, Cilium beside it, and no inventory of an earlier test.
+
+        kube-proxy is made anew unless it is still what the machines made for an earlier test.
+        """
+        there = await self._proxy_versions()
+        if not there or there != peers.made:
+            for path in there:
+                await self.admin.delete(path)
+            # Talos' controller makes the objects anew only when what it renders has changed.
+            peers.image = f"registry.k8s.io/kube-proxy:v1.36.3-{os.urandom(4).hex()}"
+        self.image = peers.image
         for name, machine in self.machines.items():
             machine.reset(installed(name, enabled=True, image=self.image))
         await self.cilium(False, roll_out_pods=False)
         await self.until_serves("kube-proxy")
+        peers.made = await self._proxy_versions()
+
+    async def _proxy_versions(self) -> dict[str, str]:
+        """By path, of what is there of kube-proxy and of the inventory."""
+        maps: Any = (await self.admin.list_all(f"{SYSTEM}/configmaps")).items
+        trees = {f"{SYSTEM}/configmaps/{item['metadata']['name']}": item for item in maps}
+        trees = {path: item for path, item in trees.items() if "/kube-proxy" in path or path == INVENTORY}
+        for path in (f"{APPS}/daemonsets/kube-proxy", f"{SYSTEM}/serviceaccounts/kube-proxy", BINDING):
+            trees[path] = await self.admin.find(path)
+        return {path: tree["metadata"]["resourceVersion"] for path, tree in trees.items() if tree is not None}
 
 
 def installed(machine: str, *, enabled: bool, image: str) -> bytes:
@@ -306,10 +323,16 @@ def target_plane(kwok: Kwok, tmp_path_factory: pytest.TempPathFactory, worker_id
 
 @dataclass
 class Peers:
-    """The machines of one test module and their authority."""
+    """The machines of one test module and their authority.
+
+    Attributes:
+        image, made: of the kube-proxy that they made last: its image, and the versions of its objects by path.
+    """
 
     pki: TalosPki
     machines: dict[str, TalosPeer]
+    image: str = ""
+    made: dict[str, str] = field(default_factory=dict)
 
 
 @pytest.fixture(scope="module")
@@ -350,10 +373,11 @@ async def target_world_on(
         await install_crds(own)
         await own.create("/api/v1/namespaces", {"metadata": {"name": namespace}})
         workers = [{"namespace": namespace, "clusters": [{"name": CLUSTER, "talosconfig": "north-talos"}]}]
-        rights = [tree for tree in chart_objects({"workers": workers}) if _is_right_of_worker(tree)]
+        # The test, which plays the executor, is listed like somebody who restores a backup.
+        chart = chart_objects({"workers": workers, "admission": {"restorers": ["gitops-ctl:admin"]}})
         if own_plane is plane:
-            await _install_policy(own, workers)
-        await put_all(own, rights)
+            await _install_policy(own, chart)
+        await put_all(own, [tree for tree in chart if _is_right_of_worker(tree)])
         forwarder = Forwarder(re.sub("^https://", "", plane.url))
         await forwarder.start()
         world = TargetWorld(
@@ -369,7 +393,7 @@ async def target_world_on(
             AuditLog(own_plane.audit),
         )
         try:
-            await world.clean()
+            await world.clean(peers)
             yield world
         finally:
             for process in world.workers:
@@ -379,14 +403,10 @@ async def target_world_on(
             await forwarder.stop()
 
 
-async def _install_policy(own: KubeClient, workers: list[Any]) -> None:
-    """The policy about statuses, on a server that is not shared: there the worker writes its own members or nothing.
-
-    The test, which plays the executor, is listed like somebody who restores a backup.
-    """
-    values = {"workers": workers, "admission": {"restorers": ["gitops-ctl:admin"]}}
+async def _install_policy(own: KubeClient, chart: list[Any]) -> None:
+    """The policy about statuses, on a server that is not shared: there the worker writes its own members or nothing."""
     names = ("gitops-ctl-switch-records", "gitops-ctl-admission")
-    found = [tree for tree in chart_objects(values) if tree["metadata"]["name"] in names]
+    found = [tree for tree in chart if tree["metadata"]["name"] in names]
     await put_all(own, [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": SYSTEM_NAMESPACE}}, *found])
 
 
