@@ -3,7 +3,8 @@
 The cluster that is switched has an API server of its own here, so that "no connection to it" can be seen (cni-switch.md, section 21.14).
 """
 
-from collections.abc import Iterator
+import json
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -97,20 +98,28 @@ def test_promise_05_the_manager_connects_to_no_machine_and_not_to_the_target(tol
 
 
 def test_promise_05_the_worker_may_read_no_secret_and_the_manager_none_of_a_machine(told: Told) -> None:
-    worker = "--as=system:serviceaccount:network:gitops-ctl-worker"
-    for verb in ("get", "list", "watch", "create", "patch", "delete"):
-        for namespace in ("network", "gitops-ctl-system", "kube-system"):
-            assert may(told.demo, "management", verb, "secrets", namespace, worker) == "no"
-        assert may(told.demo, "target", verb, "secrets", "kube-system", "--as=cluster-worker") == "no"
-    assert may(told.demo, "management", "get", "talosoperations.ichor.maesh.dev", "network", worker) == "yes"
-    manager = "--as=system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
-    assert may(told.demo, "management", "get", "secrets/network-forge", "network", manager) == "yes"
-    assert may(told.demo, "management", "get", "secrets/north-talosconfig", "network", manager) == "no"
+    worker = "system:serviceaccount:network:gitops-ctl-worker"
+    verbs = ("get", "list", "watch", "create", "patch", "delete")
+    spaces = ("network", "gitops-ctl-system", "kube-system")
+    secrets = [{"verb": verb, "resource": "secrets", "namespace": space} for verb in verbs for space in spaces]
+    operations = {"verb": "get", "group": "ichor.maesh.dev", "resource": "talosoperations", "namespace": "network"}
+    assert allowed(told.demo, "management", worker, *secrets, operations) == [operations]
+    assert allowed(told.demo, "target", "cluster-worker", *secrets) == []
+    manager = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
+    forge, talos = (
+        {"verb": "get", "resource": "secrets", "namespace": "network", "name": name}
+        for name in ("network-forge", "north-talosconfig")
+    )
+    assert allowed(told.demo, "management", manager, forge, talos) == [forge]
 
 
-def may(demo: Demo, system: str, verb: str, what: str, namespace: str, user: str) -> str:
-    """`yes` or `no`, as the authoriser says."""
-    return demo.kubectl(system, "auth", "can-i", verb, what, f"--namespace={namespace}", user, check=False).strip()
+def allowed(demo: Demo, system: str, user: str, *asked: Mapping[str, str]) -> list[Mapping[str, str]]:
+    """Those that the authoriser allows, asked as `kubectl auth can-i` does."""
+    review = {"apiVersion": "authorization.k8s.io/v1", "kind": "SelfSubjectAccessReview"}
+    reviews = "\n".join(json.dumps({**review, "spec": {"resourceAttributes": one}}) for one in asked)
+    options = (f"--as={user}", "--validate=false", "--output=jsonpath={.status.allowed} ")
+    answers = demo.kubectl(system, "create", "--filename=-", *options, given=reviews).split()
+    return [one for one, answer in zip(asked, answers, strict=True) if json.loads(answer)]
 
 
 def test_no_configuration_key_or_kubeconfig_is_in_anything_that_is_written(told: Told) -> None:

@@ -19,7 +19,7 @@ from typing import Any
 from tests.support.processes import processes_of, until
 
 STILL = "Still running; Ctrl-C ends it."
-LISTENING, SAMPLE_S = "0A", 0.2
+LISTENING, SAMPLE_S = "0A", 0.1
 
 
 @dataclass
@@ -68,12 +68,12 @@ class Demo:
         """What a machine has kept: its boots, and the configurations that it took."""
         return json.loads((self.home / "talos" / f"{name}.json").read_bytes())
 
-    def kubectl(self, system: str, *arguments: str, check: bool = True) -> str:
-        """Output of kubectl as the administrator of one of its clusters."""
+    def kubectl(self, system: str, *arguments: str, given: str = "") -> str:
+        """Output of kubectl as the administrator of one of its clusters; `given` is its input."""
         state = self.system(system)
         argv = [state["kubectl"], f"--kubeconfig={state['kubeconfig']}", *arguments]
-        done = subprocess.run(argv, capture_output=True, text=True, check=False, timeout=60)
-        assert done.returncode == 0 or not check, done.stderr
+        done = subprocess.run(argv, input=given, capture_output=True, text=True, check=False, timeout=60)
+        assert done.returncode == 0, done.stderr
         return done.stdout
 
 
@@ -122,6 +122,7 @@ class Watch:
     manager: set[str] = field(default_factory=set)
     worker: set[str] = field(default_factory=set)
     samples: int = 0
+    _seen: set[str] = field(default_factory=set)
     _end: threading.Event = field(default_factory=threading.Event)
 
     def __enter__(self) -> "Watch":
@@ -134,37 +135,49 @@ class Watch:
         self._thread.join()
 
     def _run(self) -> None:
+        workers: list[int] = []
         while not self._end.wait(SAMPLE_S):
             manager = int(self.demo.system("management").get("manager", 0))
-            workers = [pid for pid in children_of(self.demo.process.pid) if "worker" in command_of(pid)]
+            workers = workers or [pid for pid in children_of(self.demo.process.pid) if "worker" in command_of(pid)]
             if manager and workers:
-                self.manager |= remotes_of([manager, *descendants_of(manager)])
-                self.worker |= remotes_of(workers)
-                self.samples += 1
+                self._sample(inodes_of([manager, *descendants_of(manager)]), inodes_of(workers))
 
-
-def remotes_of(pids: list[int]) -> set[str]:
-    """Remote ends of the TCP sockets of processes."""
-    return {remote for _, remote, state in sockets_of(pids) if state != LISTENING}
+    def _sample(self, manager: set[str], worker: set[str]) -> None:
+        """The table of all sockets is long: it is read only for those that were not found in it yet."""
+        for inode, _, remote, state in sockets_of((manager | worker) - self._seen):
+            self._seen.add(inode)
+            if state != LISTENING:
+                (self.manager if inode in manager else self.worker).add(remote)
+        self.samples += 1
 
 
 def listening_of(pid: int) -> list[int]:
     """Ports that a process listens on."""
-    return [int(local.rpartition(":")[2]) for local, _, state in sockets_of([pid]) if state == LISTENING]
+    found = sockets_of(inodes_of([pid]))
+    return [int(local.rpartition(":")[2]) for _, local, _, state in found if state == LISTENING]
 
 
-def sockets_of(pids: list[int]) -> Iterator[tuple[str, str, str]]:
-    """Local end, remote end and state of each TCP socket."""
+def inodes_of(pids: list[int]) -> set[str]:
+    """Of the TCP sockets of processes."""
     inodes = set()
     for pid in pids:
-        with suppress(OSError):
-            for entry in Path(f"/proc/{pid}/fd").iterdir():
+        with suppress(OSError), os.scandir(f"/proc/{pid}/fd") as entries:
+            for entry in entries:
                 with suppress(OSError):
-                    inodes.update(re.findall(r"socket:\[(\d+)\]", os.readlink(entry)))
+                    kind, _, inode = os.readlink(entry).partition(":")
+                    if kind == "socket" and os.getxattr(entry, "system.sockprotoname") == b"TCP\0":
+                        inodes.add(inode.strip("[]"))
+    return inodes
+
+
+def sockets_of(inodes: set[str]) -> Iterator[tuple[str, str, str, str]]:
+    """Inode, local end, remote end and state of each of these sockets that listens or connects."""
+    if not inodes:
+        return
     for line in Path("/proc/net/tcp").read_text().splitlines()[1:]:
         parts = line.split()
         if parts[9] in inodes:
-            yield _address(parts[1]), _address(parts[2]), parts[3]
+            yield parts[9], _address(parts[1]), _address(parts[2]), parts[3]
 
 
 def _address(text: str) -> str:
