@@ -9,16 +9,17 @@ and shows what is being built.
 """
 
 import asyncio
+import fcntl
 import gc
 import io
 import os
 import signal
 import sys
 import tempfile
-from collections.abc import Callable, Coroutine, Generator
-from contextlib import suppress
+from collections.abc import Callable, Coroutine, Generator, Iterator
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, cached_property
 from pathlib import Path
 from typing import Any
 
@@ -139,6 +140,21 @@ class ByFileOrTurn(LoadFileScheduling):
         file = super()._split_scope(nodeid)
         return _TURN_OF.get(file, file)
 
+    def _pending_of(self, workload: dict[str, dict[str, bool]]) -> int:
+        """Asked after each test.  Tests end in their order: where the last one is done, there is nothing to count."""
+        return super()._pending_of({name: done for name, done in workload.items() if not next(reversed(done.values()))})
+
+    def _assign_work_unit(self, node: Any) -> None:
+        """As that of xdist, which searches all tests for each one that it assigns."""
+        scope, unit = self.workqueue.popitem(last=False)
+        self.assigned_work.setdefault(node, {})[scope] = unit
+        node.send_runtest_some([self._numbers[test] for test, is_done in unit.items() if not is_done])
+
+    @cached_property
+    def _numbers(self) -> dict[str, int]:
+        """All workers have collected the same."""
+        return {test: number for number, test in enumerate(self.collection or ())}
+
 
 @pytest.hookimpl(optionalhook=True)
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> LoadFileScheduling | None:
@@ -199,6 +215,32 @@ def pytest_collection() -> Generator[None, object, object]:
         gc.enable()
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, object, object]:
+    """One worker at a time reads a file of tests: in a fresh checkout the first one compiles it, and the others find that done."""
+    with _alone_with(collector.path) if isinstance(collector, pytest.Module) else nullcontext():
+        return (yield)
+
+
+@contextmanager
+def _alone_with(path: Path) -> Iterator[None]:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        # Where nothing can be locked, each does all the work.
+        with suppress(OSError):
+            fcntl.flock(descriptor, fcntl.LOCK_EX)
+        yield
+    finally:
+        os.close(descriptor)
+
+
+@pytest.hookimpl(wrapper=True, specname="pytest_collection_modifyitems")
+def pytest_constants_are_read_once(config: pytest.Config) -> Generator[None, object, object]:
+    """In this hook Hypothesis parses all our modules for their constants, unless another worker has left them in its cache."""
+    with _alone_with(config.rootpath / "pyproject.toml"):
+        return (yield)
+
+
 @pytest.hookimpl(wrapper=True, tryfirst=True)
 def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> Generator[None, object, object]:
     """Before the first test that needs them, wait until the components are built; after the last of a turn, end its control plane."""
@@ -226,7 +268,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
     if getattr(session.config, "workerinput", {}).get(_WARM):
         os.environ.setdefault("GOMAXPROCS", str(max(1, (os.cpu_count() or 1) // 2)))
     # Who is woken waits until the one that runs is done: a tenth less CPU, where dozens of processes talk to each other on few cores.
-    if hasattr(session.config, "workerinput"):
+    if hasattr(session.config, "workerinput") or session.config.getoption("dist", "no") != "no":
         with suppress(OSError):
             os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
     # Repositories and journals are many small files, each synced; no test cuts the power.  Full sizes need the disk.
