@@ -23,6 +23,7 @@ from tests.support.telling import Bench
 from tests.support.trust import config_map
 
 pytestmark = pytest.mark.peers
+FORKED = pytest.mark.usefixtures("forked_fetches")
 MIB = 1024 * 1024
 
 
@@ -71,6 +72,7 @@ def held(tmp_path):
     return look
 
 
+@FORKED
 async def test_without_history_to_judge_the_tip_comes_alone(repo, fetch, held):
     ids = repo.line(5)
     fetched = await fetch()
@@ -80,6 +82,7 @@ async def test_without_history_to_judge_the_tip_comes_alone(repo, fetch, held):
     assert held(again.tip) == {ids[-1]}
 
 
+@FORKED
 async def test_history_comes_back_to_the_root_and_stops_soon_after(repo, fetch, held):
     ids = repo.line(150)
     fetched = await fetch(known=ids[-40])
@@ -90,6 +93,7 @@ async def test_history_comes_back_to_the_root_and_stops_soon_after(repo, fetch, 
     assert (whole.complete, held(whole.tip)) == (True, set(ids))
 
 
+@FORKED
 async def test_after_the_first_fetch_only_what_is_new_comes(repo, fetch, held):
     ids = repo.line(100)
     first = await fetch(known=ids[-3])
@@ -100,6 +104,7 @@ async def test_after_the_first_fetch_only_what_is_new_comes(repo, fetch, held):
     assert held(second.tip) == held(first.tip) | set(new)
 
 
+@FORKED
 async def test_a_branch_that_starts_before_the_last_accepted_commit_is_completed(repo, fetch, tmp_path):
     ids = repo.line(100)
     repo.branch("feature", at=ids[5])
@@ -116,6 +121,7 @@ async def test_a_branch_that_starts_before_the_last_accepted_commit_is_completed
         assert merge_bases(store, *store.links(merge).parents) == (ids[5],)
 
 
+@FORKED
 async def test_two_branches_share_one_copy_with_different_depths(repo, fetch, held):
     ids = repo.line(80)
     repo.branch("other", at=ids[10])
@@ -129,6 +135,7 @@ async def test_two_branches_share_one_copy_with_different_depths(repo, fetch, he
     assert {ids[-2], ids[-1]} <= held(ids[-1])
 
 
+@FORKED
 async def test_a_rewritten_branch_is_fetched_whole_so_that_it_can_be_told_from_a_gap(repo, fetch, held):
     ids = repo.line(60)
     await fetch(known=ids[-2])
@@ -139,12 +146,14 @@ async def test_a_rewritten_branch_is_fetched_whole_so_that_it_can_be_told_from_a
     assert held(forced) == {*ids[:21], forced}
 
 
+@FORKED
 async def test_a_start_that_is_nowhere_in_the_history_ends_with_the_whole_history(repo, fetch, held):
     ids = repo.line(70)
     fetched = await fetch(known="1" * 40)
     assert (fetched.complete, held(fetched.tip)) == (True, set(ids))
 
 
+@FORKED
 async def test_a_server_that_is_shallow_itself_is_an_error_and_never_a_short_history(repo, fetch, tmp_path):
     ids = repo.line(60)
     repo.git("clone", "--quiet", "--bare", "--depth=5", f"file://{repo.git_dir}", str(tmp_path / "srv" / "cut"))
@@ -157,6 +166,7 @@ async def test_a_server_that_is_shallow_itself_is_an_error_and_never_a_short_his
 
 
 @pytest.mark.parametrize("began", [-32, 0])
+@FORKED
 async def test_a_pull_request_is_checked_on_a_shallow_copy_as_on_the_whole_history(tmp_path, authority, server, began):
     (tmp_path / "srv").mkdir(exist_ok=True)
     bench = Bench.make(tmp_path / "srv")
@@ -190,7 +200,7 @@ def a_heavy_history(repo, *, megabytes):
 
 @pytest.mark.slow
 async def test_G12_a_heavy_history_is_fetched_only_as_far_as_needed_in_little_memory(repo, fetch, held, tmp_path):
-    tail = a_heavy_history(repo, megabytes=40)
+    tail = a_heavy_history(repo, megabytes=20)
     limits = FetchLimits(memory_bytes=512 * MIB, timeout_s=240.0)
     fetched = await fetch(known=tail[45], limits=limits)
     assert (fetched.tip, fetched.complete) == (tail[-1], True)

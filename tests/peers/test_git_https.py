@@ -24,6 +24,7 @@ from tests.support.git_servers import Authority, Fault, HttpsGitServer, silent_p
 from tests.support.processes import is_running
 
 pytestmark = pytest.mark.peers
+FORKED = pytest.mark.usefixtures("forked_fetches")
 QUICK = FetchLimits(timeout_s=30.0)
 SHORT = FetchLimits(timeout_s=1.5)
 
@@ -77,6 +78,7 @@ async def test_a_first_fetch_brings_the_tip_and_a_second_one_nothing(server, tra
     assert (again.tip, again.changed, again.received_bytes) == (repo.head(), False, 0)
 
 
+@FORKED
 async def test_G20_an_unchanged_ref_costs_one_small_request(server, transport, request_for):
     await transport.fetch(request_for(server))
     before = len(server.requests)
@@ -94,6 +96,7 @@ async def test_credentials_of_both_kinds_are_accepted(tmp_path, certificate, tra
     assert fetched.tip == repo.head()
 
 
+@FORKED
 async def test_G04_credentials_that_are_refused_once_are_no_lasting_error(
     tmp_path, certificate, transport, request_for, repo
 ):
@@ -112,6 +115,7 @@ async def test_G04_credentials_that_are_refused_once_are_no_lasting_error(
 
 @pytest.mark.parametrize("on", ["info/refs", "git-upload-pack"])
 @pytest.mark.parametrize("status", [500, 502, 503])
+@FORKED
 async def test_G04_a_server_error_is_tried_again_and_clears(server, transport, request_for, repo, on, status):
     server.script(Fault(on=f"/work/.git/{on}", status=status))
     error = await error_of(transport.fetch(request_for(server)))
@@ -132,6 +136,7 @@ async def test_G04_a_server_error_is_tried_again_and_clears(server, transport, r
     ],
     ids=["seconds", "date", "too long", "nonsense", "endless offset", "none"],
 )
+@FORKED
 async def test_G20_the_wait_that_a_server_asks_for_is_passed_on(server, transport, request_for, headers, wait):
     server.script(
         Fault(on="info/refs", status=429, headers=headers), Fault(on="info/refs", status=503, headers=headers)
@@ -189,11 +194,13 @@ async def test_a_redirect_is_refused_and_the_credentials_stay_here(
     assert error.code is ErrorCode.URL_REFUSED
 
 
+@FORKED
 async def test_a_place_that_is_no_repository_is_said_so(server, transport, request_for):
     error = await error_of(transport.fetch(request_for(server, url=parse_url(server.url("nothing")))))
     assert (error.code, "no repository" in error.message) == (ErrorCode.FETCH_FAILED, True)
 
 
+@FORKED
 async def test_G05_a_deleted_branch_is_never_read_from_the_copy(server, transport, request_for, repo):
     repo.branch("feature")
     repo.commit({"b.yaml": "1"})
@@ -209,6 +216,7 @@ async def test_G05_a_deleted_branch_is_never_read_from_the_copy(server, transpor
     assert (await transport.fetch(feature)).tip == repo.head()
 
 
+@FORKED
 async def test_G06_a_moved_tag_is_reported_with_its_new_id_and_blocks_no_branch(server, transport, request_for, repo):
     tag = request_for(server, ref=Ref("tag", "v1"))
     first_tag, first = repo.tag("v1"), repo.head()
@@ -223,6 +231,7 @@ async def test_G06_a_moved_tag_is_reported_with_its_new_id_and_blocks_no_branch(
     assert (fetched.tip, fetched.tag, fetched.changed) == (second, second_tag, True)
 
 
+@FORKED
 async def test_a_tag_object_that_is_replaced_on_the_same_commit_is_a_change(server, transport, request_for, repo):
     tag = request_for(server, ref=Ref("tag", "v1"))
     repo.tag("v1")
@@ -235,6 +244,7 @@ async def test_a_tag_object_that_is_replaced_on_the_same_commit_is_a_change(serv
     assert (lightweight.tip, lightweight.tag, lightweight.changed) == (repo.head(), None, True)
 
 
+@FORKED
 async def test_a_tag_of_something_else_than_a_commit_is_refused(server, transport, request_for, repo):
     repo.tag("tree", target=repo.tree())
     error = await error_of(transport.fetch(request_for(server, ref=Ref("tag", "tree"))))
@@ -332,6 +342,7 @@ async def test_secrets_are_in_no_argument_no_environment_and_no_message(
         assert basic not in text
 
 
+@FORKED
 async def test_a_pack_that_is_cut_off_is_not_used_and_the_next_fetch_repairs_it(server, transport, request_for, repo):
     repo.commit({"big": os.urandom(200_000).hex()})
     for bytes_passed in (0, 40, 5_000, 100_000):
@@ -357,8 +368,8 @@ async def test_a_fetch_stops_at_its_limits(server, transport, request_for, repo,
 
 
 async def test_a_fetch_that_needs_more_memory_than_it_may_have_is_ended(server, transport, request_for, repo):
-    repo.git("config", "core.compression", "0")
-    large = os.urandom(60 * 1024**2)
+    repo.git("config", "core.compression", "1")
+    large = os.urandom(1024) * 60 * 1024
     repo.commit({"large": large})
     repo.commit({"large": b"first" + large})
     repo.git("repack", "-adq")

@@ -19,6 +19,7 @@ from tests.support.git_repos import RepoBuilder
 from tests.support.git_servers import SshGitServer
 
 pytestmark = pytest.mark.peers
+FORKED = pytest.mark.usefixtures("forked_fetches")
 QUICK = FetchLimits(timeout_s=30.0)
 
 
@@ -69,6 +70,7 @@ def request_for(tmp_path, keys, repo):
 
 
 @pytest.mark.parametrize("key", ["user", "rsa", "ecdsa"])
+@FORKED
 async def test_keys_of_each_kind_fetch(server, transport, request_for, repo, key):
     assert (await transport.resolve(request_for(server, key=key))).commit == repo.head()
     fetched = await transport.fetch(request_for(server, key=key))
@@ -79,7 +81,7 @@ async def test_a_key_with_a_passphrase_needs_it(server, transport, request_for, 
     locked = tmp_path / "locked"
     locked.write_bytes(keys["user"].path.read_bytes())
     locked.chmod(0o600)
-    subprocess.run(["ssh-keygen", "-q", "-p", "-P", "", "-N", "open sesame", "-f", str(locked)], check=True)
+    subprocess.run(["ssh-keygen", "-q", "-p", "-a", "1", "-P", "", "-N", "open sesame", "-f", str(locked)], check=True)
     key = Credentials(ssh_private_key=locked.read_text(), passphrase="open sesame")
     assert (await transport.fetch(request_for(server, credentials=key))).tip == repo.head()
     error = await error_of(transport.fetch(request_for(server, credentials=replace(key, passphrase="wrong"))))
@@ -117,6 +119,7 @@ async def test_known_hosts_is_read_as_openssh_reads_it(server, transport, reques
     [({"known_hosts": None}, ErrorCode.HOST_KEY_REFUSED), ({"credentials": None}, ErrorCode.CREDENTIALS_MISSING)],
     ids=["known hosts", "key"],
 )
+@FORKED
 async def test_without_known_hosts_or_key_nothing_is_contacted(server, transport, request_for, missing, code):
     error = await error_of(transport.fetch(request_for(server, **missing)))
     assert isinstance(error, NotFound)
@@ -124,6 +127,7 @@ async def test_without_known_hosts_or_key_nothing_is_contacted(server, transport
 
 
 @pytest.mark.parametrize("key", ["stranger", "nonsense"])
+@FORKED
 async def test_a_key_that_is_not_allowed_is_tried_once_and_refused(server, transport, request_for, keys, key):
     text = keys["stranger"].path.read_text() if key == "stranger" else "no key at all"
     error = await error_of(transport.fetch(request_for(server, credentials=Credentials(ssh_private_key=text))))
@@ -131,6 +135,7 @@ async def test_a_key_that_is_not_allowed_is_tried_once_and_refused(server, trans
     assert error.code is ErrorCode.AUTHENTICATION_FAILED
 
 
+@FORKED
 async def test_a_rotated_user_key_takes_over_without_a_restart(server, transport, request_for, repo, keys):
     await transport.fetch(request_for(server))
     tip = repo.commit({"a.yaml": "2"})
@@ -151,6 +156,7 @@ async def test_a_rotated_host_key_is_accepted_as_soon_as_known_hosts_lists_it(
         assert (await transport.fetch(request_for(server, known_hosts=both))).tip == repo.head()
 
 
+@FORKED
 async def test_a_place_that_is_no_repository_is_said_in_the_servers_words(server, transport, request_for, tmp_path):
     error = await error_of(transport.fetch(request_for(server, url=parse_url(server.url(tmp_path / "nothing")))))
     assert isinstance(error, TransientError)
@@ -193,9 +199,9 @@ async def test_an_ssh_server_that_sends_too_much_is_left(server, transport, requ
     assert error.code is ErrorCode.FETCH_TOO_LARGE
 
 
+@FORKED
 async def test_history_is_deepened_over_ssh_too(server, transport, request_for, repo):
     root = repo.head()
-    for number in range(60):
-        repo.commit({"a.yaml": str(number)})
+    repo.line(60)
     fetched = await transport.fetch(request_for(server, known=root))
     assert (fetched.tip, fetched.complete) == (repo.head(), True)

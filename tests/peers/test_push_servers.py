@@ -26,9 +26,8 @@ WORD = "planted-push-password"
 @pytest.fixture
 def remote(tmp_path: Path) -> BareRemote:
     made = BareRemote(tmp_path)
-    for number in range(40):
-        made.person.commit({"a.yaml": f"x: {number}\n", "b.yaml": "y: 1\n"})
-    made.person.git("push", "--quiet", "origin", "main")
+    made.person.line(39)
+    made.commit({"a.yaml": "x: 1\n", "b.yaml": "y: 1\n"})
     made.git("config", "http.receivepack", "true")
     return made
 

@@ -1,7 +1,8 @@
 """Fetches and pushes in copies of a process that has imported their code: to start Python takes longer than a small fetch.
 
-For tests of what stands above the transport.  The code, its limits and its process of its own are the product's; how the product starts that
-process is shown by tests/peers/test_git_*.py, and by every test whose manager is a process.
+For tests of what stands above the transport, and of what a fetch makes of a server's answers.  The code, its limits and its process of its own
+are the product's; how the product starts that process is shown by the other tests of tests/peers/test_git_*.py, and by every test whose manager
+is a process.
 """
 
 import importlib
