@@ -323,9 +323,13 @@ def test_a_key_that_expired_is_refused_by_us_at_first_sight_although_git_accepts
     assert verdict_on(raw.payload, raw.signature, keys, at=seen_then, now=datetime.now(UTC)) == "Accepted"
 
 
+@pytest.fixture(scope="module")
+def rsa(home: GpgHome) -> GpgKey:
+    return GpgKey.generate(home, kind="rsa3072", name="any-digest")
+
+
 @pytest.mark.parametrize("digest", ["SHA1", "SHA224"])
-def test_a_weak_digest_is_refused_by_us_whatever_gpg_says(home: GpgHome, digest: str) -> None:
-    key = GpgKey.generate(home, kind="rsa3072", name=f"weak-{digest}")
-    signature = key.sign(PAYLOAD, digest=digest)
-    keys = ring_of(person("ann", _openpgp(key)))
+def test_a_weak_digest_is_refused_by_us_whatever_gpg_says(rsa: GpgKey, digest: str) -> None:
+    signature = rsa.sign(PAYLOAD, digest=digest)
+    keys = ring_of(person("ann", _openpgp(rsa)))
     assert verdict_on(PAYLOAD, signature, keys, at=datetime.now(UTC)) == "UnsupportedFormat"

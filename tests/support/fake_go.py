@@ -7,7 +7,7 @@ it print that file and end with status 1.
 import sys
 from pathlib import Path
 
-_SCRIPT = """#!{python}
+_SCRIPT = """#!{python} -S
 import json, pathlib, sys, time
 here = pathlib.Path(__file__).parent
 command, arguments = sys.argv[1], sys.argv[2:]

@@ -1,11 +1,15 @@
 """A bare repository as a server has it, and a person's clone of it that commits and pushes with the real git."""
 
+import copy
+import os
+import shutil
 import subprocess
 from collections.abc import Mapping, Sequence
+from functools import cache
 from pathlib import Path
 from typing import Any
 
-from tests.support.git_repos import RepoBuilder
+from tests.support.git_repos import RepoBuilder, Signer, branch_tip, lasting_folder
 
 
 class BareRemote:
@@ -14,8 +18,22 @@ class BareRemote:
     def __init__(self, folder: Path) -> None:
         self.path = folder / "network.git"
         self.person = RepoBuilder(folder / "person")
-        subprocess.run(["git", "init", "--quiet", "--bare", "--initial-branch=main", str(self.path)], check=True)
-        self.person.git("remote", "add", "origin", str(self.path))
+        self.git("init", "--quiet", "--bare", "--initial-branch=main", "--template=")
+        # To look whether there is something to pack takes longer than the push.
+        self.git("config", "receive.autogc", "false")
+        self.person.git("remote", "add", "origin", f"../{self.path.name}")
+
+    @staticmethod
+    def holding(folder: Path, files: Mapping[str, str], *, signer: Signer | None = None) -> "BareRemote":
+        """With one commit of these files on main; made once in a process, and copied."""
+        return _holding(tuple(files.items()), signer).copy(folder)
+
+    def copy(self, folder: Path) -> "BareRemote":
+        """The same server and the same clone in another folder."""
+        other = copy.deepcopy(self)
+        other.path = shutil.copytree(self.path, folder / self.path.name, copy_function=shutil.copyfile)
+        other.person.path = shutil.copytree(self.person.path, folder / "person", copy_function=shutil.copyfile)
+        return other
 
     @property
     def url(self) -> str:
@@ -60,7 +78,7 @@ class BareRemote:
 
     def head(self, ref: str) -> str:
         """Commit of a branch of the server."""
-        return self.git("rev-parse", "--verify", "--end-of-options", f"{ref}^{{commit}}")
+        return branch_tip(self.path, ref) or self.git("rev-parse", "--verify", "--end-of-options", f"{ref}^{{commit}}")
 
     def point(self, branch: str, commit: str) -> None:
         """Move or make a branch of the server by force, with any commit that the person's clone has."""
@@ -71,7 +89,11 @@ class BareRemote:
 
     def refs(self) -> list[str]:
         """Full names of everything that the server has."""
-        return self.git("for-each-ref", "--format=%(refname)").split()
+        if (self.path / "packed-refs").exists():
+            return self.git("for-each-ref", "--format=%(refname)").split()
+        # A forge in memory asks at each call.
+        files = (f"{folder}/{name}" for folder, _, names in os.walk(self.path / "refs") for name in names)
+        return sorted(file.removeprefix(f"{self.path}/") for file in files if not file.endswith(".lock"))
 
     def branches(self) -> list[str]:
         return [ref.removeprefix("refs/heads/") for ref in self.refs() if ref.startswith("refs/heads/")]
@@ -79,3 +101,10 @@ class BareRemote:
     def show(self, ref: str, path: str) -> str:
         """Text of a file at a ref, with its last newline cut."""
         return self.git("show", f"{ref}:{path}")
+
+
+@cache
+def _holding(files: tuple[tuple[str, str], ...], signer: Signer | None) -> BareRemote:
+    remote = BareRemote(lasting_folder("remote-"))
+    remote.commit(dict(files), signer=signer)
+    return remote

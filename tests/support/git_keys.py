@@ -143,14 +143,9 @@ class GpgKey:
         """
         user = f"{name} <{email or f'{name}@example.net'}>"
         usage = "cert" if signing_subkey else "sign"
-        before = set(_fingerprints(home))
-        home.run("--quick-gen-key", user, kind, usage, expires, moment=created)
-        (primary,) = [found for found in _primaries(home) if found not in before]
-        signing = primary
+        primary = signing = _created(home, "--quick-gen-key", user, kind, usage, expires, moment=created)
         if signing_subkey:
-            known = set(_fingerprints(home))
-            home.run("--quick-add-key", primary, kind, "sign", expires, moment=created)
-            (signing,) = [found for found in _fingerprints(home) if found not in known]
+            signing = _created(home, "--quick-add-key", primary, kind, "sign", expires, moment=created)
         return cls(home, name, primary, signing, created)
 
     @property
@@ -180,23 +175,10 @@ class GpgKey:
         return path
 
 
-def _primaries(home: GpgHome) -> list[str]:
-    return _fields(home, after="sec")
-
-
-def _fingerprints(home: GpgHome) -> list[str]:
-    return _fields(home, after="")
-
-
-def _fields(home: GpgHome, *, after: str) -> list[str]:
-    found, last = [], ""
-    for line in home.run("--with-colons", "--list-secret-keys").decode().splitlines():
-        fields = line.split(":")
-        if fields[0] == "fpr" and (not after or last == after):
-            found.append(fields[9])
-        elif fields[0] in ("sec", "ssb"):
-            last = fields[0]
-    return found
+def _created(home: GpgHome, *arguments: str, moment: str | None) -> str:
+    """Fingerprint of the key that gpg makes with these arguments."""
+    said = home.run("--status-fd=1", *arguments, moment=moment).decode()
+    return said.partition("[GNUPG:] KEY_CREATED ")[2].split()[1]
 
 
 def _run(arguments: list[str]) -> str:

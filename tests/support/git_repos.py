@@ -106,8 +106,8 @@ class RepoBuilder:
 
         Far faster than `commit`.  The builder's clock goes on.
         """
-        branch = self.git("symbolic-ref", "HEAD")
-        before = self.git("rev-parse", "--quiet", "--verify", "HEAD") if self.git("for-each-ref", branch) else ""
+        branch = _current(self.git_dir)
+        before = branch_tip(self.git_dir, "HEAD") or self.git("for-each-ref", "--format=%(objectname)", branch)
         stream = [f"reset {branch}\n" + (f"from {before}\n" if before else "") + "\n"]
         name = self.author
         for number in range(start, start + count):
@@ -126,7 +126,9 @@ class RepoBuilder:
         path.write_bytes(content.encode() if isinstance(content, str) else content)
 
     def head(self, ref: str = "HEAD") -> str:
-        return self.git("rev-parse", "--verify", "--end-of-options", f"{ref}^{{commit}}")
+        return branch_tip(self.git_dir, ref) or self.git(
+            "rev-parse", "--verify", "--end-of-options", f"{ref}^{{commit}}"
+        )
 
     def tree(self, ref: str = "HEAD") -> str:
         return self.git("rev-parse", "--verify", "--end-of-options", f"{ref}^{{tree}}")
@@ -136,7 +138,8 @@ class RepoBuilder:
         self.git("checkout", "--quiet", "-B", name, *([at] if at else []))
 
     def switch(self, name: str) -> None:
-        self.git("checkout", "--quiet", name)
+        if _current(self.git_dir) != f"refs/heads/{name}":
+            self.git("checkout", "--quiet", name)
 
     def merge(
         self,
@@ -230,11 +233,27 @@ class RepoBuilder:
         return (date or START + timedelta(minutes=self._minutes)).strftime("%Y-%m-%dT%H:%M:%S+00:00")
 
 
+def branch_tip(git_dir: Path, name: str) -> str:
+    """What the file of a branch says, also of the one that HEAD names; empty when git must be asked."""
+    file = git_dir / (_current(git_dir) if name == "HEAD" else f"refs/heads/{name}")
+    return file.read_text().strip() if file.is_file() and not (git_dir / "refs" / "tags" / name).exists() else ""
+
+
+def _current(git_dir: Path) -> str:
+    return (git_dir / "HEAD").read_text().strip().removeprefix("ref: ")
+
+
+def lasting_folder(prefix: str) -> Path:
+    """For what is made once in a process; it goes with the process."""
+    folder = Path(tempfile.mkdtemp(prefix=prefix))
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    return folder
+
+
 @cache
 def _fresh() -> Path:
     """What `git init` makes, with our settings; made once in a process, and copied."""
-    folder = Path(tempfile.mkdtemp(prefix="fresh-repository-"))
-    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    folder = lasting_folder("fresh-repository-")
 
     def git(*arguments: str) -> None:
         subprocess.run(["git", *arguments], cwd=folder, env=_environment(), check=True, timeout=GIT_TIMEOUT_S)

@@ -187,8 +187,7 @@ async def tenant(
 ) -> AsyncIterator[Tenant]:
     """A tenant with a running room."""
     await install_crds(admin, but=DOMAINS)
-    remote = BareRemote(folder)
-    remote.commit({VALUES: TEXT})
+    remote = BareRemote.holding(folder, {VALUES: TEXT})
     made = Tenant(admin, manager, namespace, folder, remote, FakeForge(remote), LocalGit(), key, plain=plain)
     await made.prepare()
     await made.start()

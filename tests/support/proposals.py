@@ -130,8 +130,7 @@ class Desktop:
 
     @classmethod
     def make(cls, folder: Path, *, key: SshKey, **more: Any) -> "Desktop":
-        remote = BareRemote(folder)
-        remote.commit({VALUES: TEXT, "README.md": "# network\n"})
+        remote = BareRemote.holding(folder, {VALUES: TEXT, "README.md": "# network\n"})
         signer = load_signer({"identity": key.path.read_bytes()})
         return cls(folder, remote, FakeForge(remote), LocalGit(), signer, **more)
 

@@ -9,7 +9,7 @@ from typing import Any
 from gitops_ctl.git.writing import borrow_objects
 from gitops_ctl.source.pullreport import Order
 from tests.support.git_repos import Signer
-from tests.support.trust import NOW, POLICY_PATH, URL, Story, Team, config_map
+from tests.support.trust import NOW, POLICY_PATH, URL, Story, Team, config_map, usual_team
 
 MACHINE: Mapping[str, Any] = {
     "apiVersion": "ichor.maesh.dev/v1alpha1",
@@ -34,7 +34,7 @@ class Bench:
 
     @classmethod
     def make(cls, folder: Path, **policy: Any) -> "Bench":
-        team = Team(folder)
+        team = usual_team()
         files = {"clusters/a.yaml": config_map("a", v="1"), "clusters/b.yaml": config_map("b", v="1")}
         story = Story.begin(folder / "repo", team.policy(**policy), files=files)
         return cls(folder, team, story, story.repo.head("main"))

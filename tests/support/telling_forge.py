@@ -28,7 +28,7 @@ from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions, Pro
 from tests.support.git_bare import BareRemote
 from tests.support.git_repos import Signer
 from tests.support.proposals import LocalGit, ManualClock
-from tests.support.trust import POLICY_PATH, Team, config_map
+from tests.support.trust import POLICY_PATH, Team, config_map, usual_team
 
 KEY = NamespacedName("team-a", "network")
 TOKEN = "only-for-tests-0123456789abcdef"
@@ -143,10 +143,11 @@ class Office:
 
     @classmethod
     async def make(cls, folder: Path, **members: Any) -> "Office":
-        team = Team(folder)
+        team = usual_team()
         policy = team.policy()
-        remote = BareRemote(folder)
-        root = remote.commit({POLICY_PATH: policy, "clusters/a.yaml": config_map("a", v="1")}, signer=team["adm"])
+        files = {POLICY_PATH: policy, "clusters/a.yaml": config_map("a", v="1")}
+        remote = BareRemote.holding(folder, files, signer=team["adm"])
+        root = remote.head("main")
         office = cls(folder, team, remote, root, digest_bytes(policy.encode()), **members)
         await office.accept(root)
         office.restart()

@@ -8,6 +8,7 @@ import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import cache
 from pathlib import Path
 
 from gitops_ctl.core.canonical import digest_bytes
@@ -19,7 +20,7 @@ from gitops_ctl.trust.policy import load_policy
 from gitops_ctl.trust.signature import SignatureRefused, Signer, verify_signature
 from gitops_ctl.trust.verifiers import VERIFIERS
 from tests.support.git_keys import SshKey
-from tests.support.git_repos import RepoBuilder
+from tests.support.git_repos import RepoBuilder, lasting_folder
 from tests.support.git_repos import Signer as GitSigner
 
 POLICY_PATH = ".gitops-ctl/trust.yaml"
@@ -96,6 +97,12 @@ class Team:
         found = roles or {"author": ["ann"], "approver": ["bob"], "admin": ["adm"], "nobody": []}
         listed = people or [person(name, self[name]) for name in ("ann", "bob", "eve", "adm")]
         return policy_text(listed, roles=found, rules=rules, **members)
+
+
+@cache
+def usual_team() -> Team:
+    """One for all tests of a process: each key costs a process."""
+    return Team(lasting_folder("keys-"))
 
 
 @dataclass(slots=True)

@@ -6,13 +6,12 @@ from pathlib import Path
 import pytest
 
 from tests.support.git_keys import GpgHome
-from tests.support.trust import Story, Team
+from tests.support.trust import Story, Team, usual_team
 
 
 @pytest.fixture(scope="session")
-def team(tmp_path_factory: pytest.TempPathFactory) -> Team:
-    """One key per person for all tests: making one costs a process."""
-    return Team(tmp_path_factory.mktemp("keys"))
+def team() -> Team:
+    return usual_team()
 
 
 @pytest.fixture(scope="session")

@@ -70,9 +70,13 @@ def test_an_unlisted_key_is_an_unknown_signer_and_named(gpg_home: GpgHome, ring:
     assert other.fingerprint in caught.value.message
 
 
+@pytest.fixture(scope="module")
+def rsa(gpg_home: GpgHome) -> GpgKey:
+    return GpgKey.generate(gpg_home, kind="rsa3072", name="any-digest")
+
+
 @pytest.mark.parametrize("digest", ["SHA1", "RIPEMD160", "SHA224"])
-def test_X04_another_digest_than_sha2_of_256_bits_and_more_is_unsupported(gpg_home, key, ring, digest) -> None:
-    rsa = GpgKey.generate(gpg_home, kind="rsa3072", name=f"rsa-{digest}")
+def test_X04_another_digest_than_sha2_of_256_bits_and_more_is_unsupported(rsa: GpgKey, digest: str) -> None:
     signature = rsa.sign(PAYLOAD, digest=digest)
     assert verdict_on(PAYLOAD, signature, ring_of(person("ann", certificate(rsa))), at=now()) == "UnsupportedFormat"
 
