@@ -143,16 +143,17 @@ def test_verdicts_are_the_codes_of_history():
     assert {code.reason for code in ErrorCode if 1100 <= code.value.number < 1200} == VERDICTS
 
 
-@CODES
-def test_a_code_can_happen(code):
-    assert code.name in codes_of_the_code()
+def test_a_code_can_happen():
+    assert [code.label for code in ErrorCode if code.name not in codes_of_the_code()] == []
 
 
-@CODES
-def test_a_code_is_named_by_a_test(code):
-    shared = sum(other.reason == code.reason for other in ErrorCode) > 1
-    own = (code.name, code.label, code.slug) if shared else (code.name, code.label, code.slug, code.reason)
-    assert not names_in_tests().isdisjoint(own)
+def test_a_code_is_named_by_a_test():
+    reasons = Counter(code.reason for code in ErrorCode)
+
+    def own(code):
+        return (code.name, code.label, code.slug, *([code.reason] if reasons[code.reason] == 1 else []))
+
+    assert [code.label for code in ErrorCode if names_in_tests().isdisjoint(own(code))] == []
 
 
 def test_each_code_has_a_page_and_each_page_a_code():
@@ -168,10 +169,10 @@ def test_a_page_says_meaning_example_and_fix(code):
     assert len(page.split()) < 200
 
 
-@CODES
-def test_the_index_leads_to_the_page(code):
+def test_the_index_leads_to_the_page():
     index = (ROOT / "docs" / "reference" / "errors.md").read_text()
-    assert f"| [{code.label}](../errors/{code.label}.md) | {code.slug} | `{code.reason}` |" in index
+    rows = [f"| [{code.label}](../errors/{code.label}.md) | {code.slug} | `{code.reason}` |" for code in ErrorCode]
+    assert [row for row in rows if row not in index] == []
 
 
 @pytest.mark.parametrize(

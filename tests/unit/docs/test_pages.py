@@ -28,7 +28,6 @@ PAGES = sorted(
     )
     if path.is_file()
 )
-EACH_PAGE = pytest.mark.parametrize("page", PAGES, ids=lambda path: str(path.relative_to(ROOT)))
 FENCE = re.compile(r"^ *```([a-z]*)[^\n]*\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
 LINK = re.compile(r"\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)\s]+))?\)")
 INLINE = re.compile(r"`((?:gitops-ctl|kubectl gitops-ctl) [^`\n<][^`\n]*)`")
@@ -45,12 +44,16 @@ def anchors_of(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", heading.lower()).strip().replace(" ", "-") for heading in headings}
 
 
-@EACH_PAGE
-def test_every_relative_link_leads_somewhere(page):
-    for target, anchor in LINK.findall(without_fences(page.read_text())):
-        place = (page.parent / target).resolve() if target else page
-        assert place.exists(), f"{target} is not there"
-        assert not anchor or anchor in anchors_of(place), f"{target} has no heading #{anchor}"
+def test_every_relative_link_leads_somewhere():
+    wrong = []
+    for page in PAGES:
+        for target, anchor in LINK.findall(without_fences(page.read_text())):
+            place = (page.parent / target).resolve() if target else page
+            if not place.exists():
+                wrong.append(f"{page}: {target} is not there")
+            elif anchor and anchor not in anchors_of(place):
+                wrong.append(f"{page}: {target} has no heading #{anchor}")
+    assert wrong == []
 
 
 def test_every_page_of_the_navigation_exists():
@@ -107,7 +110,8 @@ def calls_in(text: str) -> list[list[str]]:
 def calls_in_hints() -> tuple[tuple[str, ...], ...]:
     found = []
     for path in (ROOT / "gitops_ctl").rglob("*.py"):
-        for node in ast.walk(ast.parse(path.read_text())):
+        text = path.read_text()
+        for node in ast.walk(ast.parse(text)) if re.search("`(kubectl )?gitops-ctl", text) else ():
             if isinstance(node, ast.Constant) and isinstance(node.value, str):
                 found += [tuple(words_of(line.removeprefix("kubectl "))[1:]) for line in INLINE.findall(node.value)]
     return tuple(found)
@@ -136,10 +140,15 @@ def require_call(words: list[str]) -> None:
             assert value in parameter.type.choices, f"{value} is no value of {parameter.name}"
 
 
-@EACH_PAGE
-def test_commands_on_a_page_exist_with_their_options(page):
-    for words in calls_in(page.read_text()):
-        require_call(words)
+def test_commands_on_a_page_exist_with_their_options():
+    wrong = []
+    for page in PAGES:
+        for words in calls_in(page.read_text()):
+            try:
+                require_call(words)
+            except (AssertionError, click.UsageError) as error:
+                wrong.append(f"{page}: {error}")
+    assert wrong == []
 
 
 def test_commands_in_hints_exist_with_their_options():
