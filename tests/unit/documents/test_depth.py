@@ -11,6 +11,7 @@ from hypothesis import strategies as st
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents import yamltree
 from gitops_ctl.documents.yamltree import TreeLimits, read_tree
+from tests.support.examples import examples
 
 LIMITS: Final = TreeLimits()
 
@@ -57,7 +58,7 @@ BLOCKS = st.recursive(
 
 
 @pytest.mark.property
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 @given(BLOCKS, st.booleans(), st.integers(1, 9))
 def test_a_text_that_is_not_counted_is_flat(value: object, flow: bool, indent: int) -> None:
     text = yaml.safe_dump(value, default_flow_style=flow, indent=indent).encode()

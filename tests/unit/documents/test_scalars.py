@@ -17,6 +17,7 @@ from gitops_ctl.documents.scalars import NotJsonError, plain_value
 from gitops_ctl.local.binaries import find_binaries
 from gitops_ctl.local.progress import LineProgress
 from tests.support.documents import document
+from tests.support.examples import examples
 
 GOLDEN = json.loads((Path(__file__).parent / "kubectl_scalars.json").read_text())
 
@@ -54,7 +55,7 @@ def test_quoted_values_are_strings_whatever_they_look_like():
 
 
 @pytest.mark.property
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(st.from_regex(r"[-+]?[0-9xobA-Fa-f_.eE+:-]{1,12}", fullmatch=True))
 def test_a_number_reads_the_same_in_every_notation_that_json_has(text):
     try:
@@ -67,7 +68,7 @@ def test_a_number_reads_the_same_in_every_notation_that_json_has(text):
 
 
 @pytest.mark.property
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 @given(st.binary(max_size=400) | st.text(max_size=400).map(lambda text: text.encode(errors="surrogatepass")))
 def test_the_loader_never_raises_whatever_the_bytes_are(data):
     for name in ("a.yaml", "a.json"):
@@ -76,7 +77,7 @@ def test_the_loader_never_raises_whatever_the_bytes_are(data):
 
 
 @pytest.mark.property
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=examples(100), deadline=None)
 @given(st.text(alphabet="&*[]{}:,-!<>|'\"%@`#?ab01 \n\t~", max_size=120))
 def test_the_loader_never_raises_whatever_the_marks_are(text):
     load(f"apiVersion: v1\nkind: T\nmetadata: {{name: a}}\nspec: {text}\n".encode(), file="a.yaml")

@@ -10,6 +10,7 @@ from gitops_ctl.documents.builtin import builtin_kinds
 from gitops_ctl.documents.crds import custom_schema
 from gitops_ctl.documents.kindschema import validator_of
 from gitops_ctl.documents.schema import SchemaCatalog
+from tests.support.examples import examples
 
 NAMES = st.sampled_from(["a", "b", "c", "name"])
 SCALARS = (
@@ -49,7 +50,7 @@ SCHEMAS = st.recursive(LEAVES, grow, max_leaves=6)
 
 
 @pytest.mark.property
-@settings(max_examples=200, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+@settings(max_examples=examples(200), deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(SCHEMAS, VALUES)
 def test_both_libraries_say_the_same_about_custom_objects(schema, value):
     whole = custom_schema({"type": "object", "properties": {"spec": schema}})
@@ -58,7 +59,7 @@ def test_both_libraries_say_the_same_about_custom_objects(schema, value):
 
 
 @pytest.mark.property
-@settings(max_examples=60, deadline=None, suppress_health_check=[HealthCheck.too_slow])
+@settings(max_examples=examples(60), deadline=None, suppress_health_check=[HealthCheck.too_slow])
 @given(
     st.sampled_from(sorted(builtin_kinds().kinds)), st.dictionaries(st.sampled_from(["spec", "data", "rules"]), VALUES)
 )

@@ -15,11 +15,12 @@ from gitops_ctl.core.jsonvalue import JsonValue
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.splice import ABSENT, Edit, Inner, SpliceRefused, splice, value_in
 from gitops_ctl.documents.splicenodes import read_nodes, shape
+from tests.support.examples import examples
 from tests.support.splice_texts import KEYS, yaml_texts
 
 pytestmark = pytest.mark.property
 
-RUNS = settings(max_examples=40, deadline=None, suppress_health_check=list(HealthCheck))
+RUNS = settings(max_examples=examples(40), deadline=None, suppress_health_check=list(HealthCheck))
 MAY_REFUSE = {
     "replace": {"NotAScalar", "BlockStyle"},
     "add": {"AlreadySet", "FlowMapping"},

@@ -140,7 +140,12 @@ def test_a_library_view_of_a_shallow_copy_is_not_used(graph, repo):
         assert graph.names(store.links(ids["c"]).parents) == ["b"]
 
 
-@pytest.mark.parametrize("seed", range(12))
+def seeds(count):
+    """A third of them every day."""
+    return [pytest.param(seed, marks=pytest.mark.soak if seed >= count // 3 else ()) for seed in range(count)]
+
+
+@pytest.mark.parametrize("seed", seeds(12))
 def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
     dice = random.Random(seed)
     graph = Graph(repo)
@@ -157,7 +162,7 @@ def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
         assert is_ancestor(store, one, other) == (one in repo.git("rev-list", other).split())
 
 
-@pytest.mark.parametrize("seed", range(6))
+@pytest.mark.parametrize("seed", seeds(6))
 def test_wrong_committer_times_never_take_a_commit_out_of_the_range(repo, open_store, seed):
     dice = random.Random(seed)
     graph = Graph(repo)

@@ -12,6 +12,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.pointer import steps_of
 from gitops_ctl.trust import kindverbs
 from gitops_ctl.trust.verbs import authorising_fields, followed_fields, registered_kinds, value_at, verbs_between
+from tests.support.examples import examples
 
 CONFIRM = "ichor.maesh.dev/confirm-kube-proxy-switch"
 LABEL = "topology.cisco.vk/site"
@@ -204,7 +205,7 @@ def documents(draw: st.DrawFn, kind: GroupKind) -> JsonObject:
 
 
 @pytest.mark.property
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(st.data())
 def test_every_change_has_a_verb_and_no_authorising_field_hides_in_an_edit(data: st.DataObject) -> None:
     kind = data.draw(st.sampled_from(KINDS))
@@ -222,7 +223,7 @@ def test_every_change_has_a_verb_and_no_authorising_field_hides_in_an_edit(data:
 
 
 @pytest.mark.property
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 @given(st.data())
 def test_what_no_row_names_is_an_edit(data: st.DataObject) -> None:
     kind = data.draw(st.sampled_from(KINDS))
@@ -233,7 +234,7 @@ def test_what_no_row_names_is_an_edit(data: st.DataObject) -> None:
 
 
 @pytest.mark.property
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 @given(st.data())
 def test_an_authorising_field_that_goes_is_named_too_unless_it_is_a_consent(data: st.DataObject) -> None:
     kind = data.draw(st.sampled_from([kindverbs.TALOS_CLUSTER, kindverbs.ROLLOUT, kindverbs.NETWORK_CONTROLLER]))

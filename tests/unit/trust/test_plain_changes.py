@@ -19,6 +19,7 @@ from gitops_ctl.trust.chain import RangeRequest, Root, VerdictCache, judge_range
 from gitops_ctl.trust.firstseen import FirstSeen
 from gitops_ctl.trust.survey import survey
 from gitops_ctl.trust.verbs import registered_kinds
+from tests.support.examples import examples
 from tests.support.git_repos import RepoBuilder
 from tests.support.trust import NOW, URL, Story, Team, config_map
 from tests.support.trust_random import History
@@ -59,7 +60,7 @@ def verdicts(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) 
 
 
 @pytest.mark.property
-@settings(max_examples=60, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
+@settings(max_examples=examples(60), suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(seed=st.integers(0, 2**64))
 def test_the_verdict_is_the_one_that_reading_the_documents_gives(builder: RepoBuilder, seed: int) -> None:
     history = History(builder, random.Random(seed), KEYS)
