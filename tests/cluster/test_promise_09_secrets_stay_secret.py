@@ -15,7 +15,7 @@ from gitops_ctl.local.ports import pick_ports
 from tests.support.cli import run_cli
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import Fault
-from tests.support.manager_process import PASSWORD, Managed, managed_tenant, manager_plane  # noqa: F401
+from tests.support.manager_process import PASSWORD, USER, Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.product import AUTHOR, SOURCE, config_map, people  # noqa: F401
 from tests.support.sync_cluster import until
 
@@ -73,6 +73,7 @@ async def plant(managed: Managed, folder: Path) -> dict[str, str]:
         f"/api/v1/namespaces/{tenant.namespace}/configmaps",
         {"metadata": {"name": "hosts"}, "data": {"known_hosts": f"127.0.0.1 {key.public}"}},
     )
+    await _let_read(managed, {"secrets": ["ssh", "bearer", "hook"], "configmaps": ["hosts"]})
     tree: Any = await admin.get(tenant.source_path)
     sources: dict[str, dict[str, Any]] = {
         "over-ssh": {
@@ -97,6 +98,19 @@ async def plant(managed: Managed, folder: Path) -> dict[str, str]:
         f"line {number} of a key": line for number, line in enumerate(private.splitlines()[1:-1]) if len(line) > 20
     }
     return {**MARKS, **lines}
+
+
+async def _let_read(managed: Managed, names: Mapping[str, list[str]]) -> None:
+    """The manager cannot give away what it may not read."""
+    group = "rbac.authorization.k8s.io"
+    base, metadata = f"/apis/{group}/v1/namespaces/{managed.tenant.namespace}", {"name": "planted"}
+    rules = [
+        {"apiGroups": [""], "resources": [kind], "resourceNames": some, "verbs": ["get"]}
+        for kind, some in names.items()
+    ]
+    binding = {"roleRef": {"apiGroup": group, "kind": "Role", **metadata}, "subjects": [{"kind": "User", "name": USER}]}
+    await managed.admin.create(f"{base}/roles", {"metadata": metadata, "rules": rules})
+    await managed.admin.create(f"{base}/rolebindings", {"metadata": metadata, **binding})
 
 
 async def live_through_it(managed: Managed) -> None:
@@ -131,6 +145,7 @@ async def live_through_it(managed: Managed) -> None:
     await tenant.until_reason("PathNotAuthorised")
     managed.server.script(Fault(on="repo/.git", status=401, times=1))
     await managed.poll()
+    assert {"ssh", "bearer"} <= {one.get("objectRef", {}).get("name") for one in managed.entries()}, "both were read"
 
 
 def managed_addresses(managed: Managed) -> list[str]:
