@@ -48,6 +48,11 @@ _FLAGS: Final = (
     _access("network", "device sessions"),
     click.option("--worker-image", default="", help="Image of the device workers; no worker is made without one."),
     click.option(
+        "--worker-pull-secret",
+        multiple=True,
+        help="Secret that this image is pulled with, in each namespace with devices; may be repeated.",
+    ),
+    click.option(
         "--image-source-allow",
         type=Network(),
         multiple=True,
@@ -96,6 +101,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             app_hosting=Access(app),
             network=Access(network),
             worker_image=image,
+            worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
             image_source_allow=tuple(allowed),
             unsaved_blocks=unsaved == "block",
             resync_s=resync_s,

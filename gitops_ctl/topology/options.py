@@ -23,6 +23,7 @@ class Options:
         policy: name of the policy's ConfigMap.
         app_hosting, network: what the accounts of the two planes may do, in every namespace.
         worker_image: of the workers' Pods; without one no worker is made.
+        worker_pull_secrets: names of the Secrets that it is pulled with, in the namespace of each worker.
         image_source_allow: networks that image sources may be in although they are not public.
         unsaved_blocks: whether a configuration of a device that is not saved blocks its upgrade, or only warns.
         resync_s: seconds after which what is not ready is looked at again, at the latest.
@@ -35,6 +36,7 @@ class Options:
     app_hosting: Access = Access.READ_WRITE
     network: Access = Access.READ_WRITE
     worker_image: str = ""
+    worker_pull_secrets: tuple[str, ...] = ()
     image_source_allow: tuple[str, ...] = ()
     unsaved_blocks: bool = True
     resync_s: float = 15.0

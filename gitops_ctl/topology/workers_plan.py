@@ -30,6 +30,13 @@ NODE_LEASES: Final = "kube-node-lease"
 _USUAL: Final = Options()
 """What a worker does by itself too."""
 
+_POD_SECURITY: Final[JsonObject] = {
+    "runAsNonRoot": True,
+    # A block volume is mounted as root's: without a group the journal could not be written.
+    "fsGroup": 65532,
+    "seccompProfile": {"type": "RuntimeDefault"},
+}
+
 _RBAC: Final = "rbac.authorization.k8s.io"
 
 
@@ -215,12 +222,14 @@ def pod_template(tenant: Tenant, plane: Plane, options: Options, *, digest: str 
         },
         "volumeMounts": mounts,
     }
+    pull_secrets: list[JsonValue] = [{"name": name} for name in options.worker_pull_secrets]
     annotations = {"annotations": {names.WORKER_TEMPLATE_DIGEST: digest}} if digest else {}
     return {
         "metadata": {"labels": selected(tenant.accounts[plane], plane), **annotations},
         "spec": {
             "serviceAccountName": tenant.accounts[plane],
-            "securityContext": {"runAsNonRoot": True, "seccompProfile": {"type": "RuntimeDefault"}},
+            "securityContext": _POD_SECURITY,
+            **({"imagePullSecrets": pull_secrets} if pull_secrets else {}),
             "containers": [container],
             "volumes": volumes,
         },

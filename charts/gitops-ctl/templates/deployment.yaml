@@ -77,6 +77,9 @@ spec:
             - --managed-topology
             - --fleet-policy={{ .Values.managedTopology.fleetPolicy }}
             - --worker-image={{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
+            {{- range .Values.imagePullSecrets }}
+            - --worker-pull-secret={{ .name }}
+            {{- end }}
             {{- range $name, $value := .Values.managedTopology.options }}
             {{- if kindIs "slice" $value }}
             {{- range $value }}

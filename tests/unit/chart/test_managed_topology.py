@@ -121,7 +121,8 @@ def test_the_worker_roles_that_may_be_bound_are_named_one_by_one() -> None:
 
 
 def test_values_become_flags_that_the_manager_takes() -> None:
-    [deployment] = [tree for tree in chart_objects(ON) if tree["kind"] == "Deployment"]
+    values = {**ON, "imagePullSecrets": [{"name": "registry"}]}
+    [deployment] = [tree for tree in chart_objects(values) if tree["kind"] == "Deployment"]
     told: list[str] = deployment["spec"]["template"]["spec"]["containers"][0]["args"]
     with manager.make_context("manager", [text for text in told[1:] if "$" not in text]) as context:
         assert context.params["managed_topology"] is True
@@ -130,6 +131,7 @@ def test_values_become_flags_that_the_manager_takes() -> None:
         assert context.params["image_source_allow"] == ("127.0.0.0/8", "::1/128")
         assert context.params["topology_resync"] == 5.0
         assert context.params["worker_image"].startswith("gitops-ctl:")
+        assert context.params["worker_pull_secret"] == ("registry",)
 
 
 def test_every_flag_can_be_set_by_a_value() -> None:
@@ -142,7 +144,7 @@ def test_every_flag_can_be_set_by_a_value() -> None:
         """Only its options count."""
 
     flags = {parameter.opts[0].removeprefix("--") for parameter in probe.__click_params__}  # type: ignore[attr-defined]
-    assert named == flags - {"managed-topology", "fleet-policy", "worker-image"}
+    assert named == flags - {"managed-topology", "fleet-policy", "worker-image", "worker-pull-secret"}
 
 
 def test_the_ledger_is_kept_and_holds_nothing_of_the_chart() -> None:

@@ -57,6 +57,12 @@ def objects(options: Options = OPTIONS, tenant: Tenant = TENANT) -> dict[str, An
     return {f"{one.resource.gvk.kind}/{one.name}": one.tree for one in wanted_objects(tenant, options)}
 
 
+def test_a_worker_can_pull_its_image_and_write_its_journal() -> None:
+    deployed = objects(replace(OPTIONS, worker_pull_secrets=("registry",)))[f"Deployment/{NETWORK_ACCOUNT}"]
+    spec = deployed["spec"]["template"]["spec"]
+    assert (spec["imagePullSecrets"], spec["securityContext"]["fsGroup"]) == ([{"name": "registry"}], 65532)
+
+
 def test_two_accounts_and_two_deployments_serve_a_namespace() -> None:
     found = objects()
     for account in (APP_ACCOUNT, NETWORK_ACCOUNT):
