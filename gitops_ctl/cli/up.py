@@ -13,11 +13,12 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.local.binaries import assets_warnings
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import GiteaFolder
 from gitops_ctl.local.progress import progress_for
 from gitops_ctl.local.state import SystemFolder, SystemState, state_home
-from gitops_ctl.local.system import Provider, Request, bring_up, run_in_foreground, take_down
+from gitops_ctl.local.system import Provider, Request, bring_up, is_of_kind, run_in_foreground, take_down
 
 _directory = click.option(
     "--directory",
@@ -82,6 +83,8 @@ def up(  # noqa: PLR0913 - each is an option
         manager=manager,
         forge=forge,
     )
+    for warning in assets_warnings() if kubeconfig is None else ():
+        say(warning, err=True)
     clock = SystemClock()
     with progress_for(sys.stderr) as progress:
         if foreground:
@@ -110,6 +113,8 @@ def down(purge: bool, directory: Path) -> None:
     folder = SystemFolder(directory.absolute())
     was_up = asyncio.run(take_down(folder, purge=purge))
     say("stopped" if was_up else "nothing was up", err=True)
+    if is_of_kind(folder):
+        say("the cluster of kind goes on running; --purge removes it with its data", err=True)
     if purge and (left := folder.names()):
         say(f"left in {folder.path}, since `up` did not make it: {listed(left)}", err=True)
 

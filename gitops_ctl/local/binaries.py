@@ -41,11 +41,14 @@ async def find_binaries(*, progress: Progress) -> Binaries:
     Raises:
         GitopsError: as `Builder.programs`.
     """
-    if found := from_assets():
-        return found
-    if folder := os.environ.get(ASSETS_VARIABLE):
-        progress.update(f"{ASSETS_VARIABLE} is not used: {folder} lacks {', '.join(_absent_in(folder))}")
-    return _binaries(await Builder(progress=progress).programs(CONTROL_PLANE))
+    return from_assets() or _binaries(await Builder(progress=progress).programs(CONTROL_PLANE))
+
+
+def assets_warnings(environment: Mapping[str, str] = os.environ) -> list[str]:
+    """Why the folder of `KUBEBUILDER_ASSETS` is passed over; no line when it is not."""
+    folder = environment.get(ASSETS_VARIABLE, "")
+    absent = _absent_in(folder) if folder else []
+    return [f"warning: {ASSETS_VARIABLE} is not used: {folder} lacks {', '.join(absent)}"] if absent else []
 
 
 def _absent_in(folder: str) -> list[str]:

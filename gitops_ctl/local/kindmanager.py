@@ -32,6 +32,7 @@ class KindManager:
 
     def __init__(self, folder: SystemFolder, *, clock: Clock) -> None:
         self.url = ""
+        self._version = ""
         self._folder = folder
         self._clock = clock
         self._kubeconfig = folder.certs / "manager.kubeconfig"
@@ -50,6 +51,7 @@ class KindManager:
             "spec": {"audiences": [], "expirationSeconds": _TOKEN_S},
         }
         async with KubeClient(config, component="up", clock=self._clock) as client:
+            self._version = text_at(await client.get("/version"), "gitVersion")
             await install_product(client)
             path = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/serviceaccounts/{MANAGER_ACCOUNT}/token"
             token = text_at(await client.create(path, request), "status", "token")
@@ -67,7 +69,8 @@ class KindManager:
         await self._manager.stop()
 
     def _started(self, pid: int, _before: Exit | None) -> None:
-        self._folder.write_state(replace(kind_state(self._folder), url=self.url, supervisor=os.getpid(), manager=pid))
+        cluster = replace(kind_state(self._folder), url=self.url, version=self._version)
+        self._folder.write_state(replace(cluster, supervisor=os.getpid(), manager=pid))
 
 
 def _with_token(kubeconfig: Path, token: str) -> bytes:

@@ -13,11 +13,11 @@ from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
 from gitops_ctl.local.binaries import find_binaries, from_assets
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import find_gitea
-from gitops_ctl.local.kind import create_cluster, delete_cluster, find_kind, kind_state
+from gitops_ctl.local.kind import ANEW, cluster_name, create_cluster, delete_cluster, find_kind, kind_state
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.state import SystemFolder, SystemState
@@ -56,7 +56,7 @@ class Request:
     @property
     def needs_processes(self) -> bool:
         """Whether it asks for what no other cluster has."""
-        return self.forge or self.options.audit or self.options.nodes > 0
+        return self.provider is Provider.PROCESSES or self.forge or self.options.audit or self.options.nodes > 0
 
 
 async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> SystemState:
@@ -71,26 +71,37 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
     if request.kubeconfig is not None:
         _require_nothing_else(folder, state)
         state = await _external(request, request.kubeconfig, clock=clock)
-    elif state is not None and state.kind != "external":
-        _require_forge(request, folder, state)
-        if state.supervisor:
-            return state
-    elif kind := await _kind(request):
-        progress.update("creating a kind cluster; the first time its image is downloaded")
-        await create_cluster(kind, kubeconfig=folder.admin_kubeconfig)
-        state = kind_state(folder)
-    else:
-        if reason := folder.last_failure():
-            progress.update(f"the last run ended by itself: {reason}")
-        job = await job_for(request, progress=progress)
-        progress.update("starting the control plane")
-        return await start_supervisor(job, clock=clock)
-    folder.write_state(state)
-    if state.kind != "kind" or not request.manager:
+        folder.write_state(state)
         return state
-    progress.update("installing gitops-ctl")
-    job = Job(folder.path.absolute(), None, request.options, owner=request.owner, manager=True)
+    if request.needs_processes:
+        _require_no_kind(folder)
+    if state is not None and state.supervisor:
+        _require_forge(request, folder, state)
+        return state
+    if kind := await _kind(request):
+        return await _with_kind(request, kind, progress=progress, clock=clock)
+    if reason := folder.last_failure():
+        progress.update(f"the last run ended by itself: {reason}")
+    job = await job_for(request, progress=progress)
+    progress.update("starting the control plane")
     return await start_supervisor(job, clock=clock)
+
+
+async def _with_kind(request: Request, kind: Path, *, progress: Progress, clock: Clock) -> SystemState:
+    folder = SystemFolder(request.directory.absolute())
+    progress.update("asking kind for the cluster; the first time its image is downloaded")
+    with folder.held():
+        # Before it is made: `down --purge` finds one that was left half made, too.
+        folder.write_state(kind_state(folder))
+        await create_cluster(kind, folder=folder)
+    if not request.manager:
+        return kind_state(folder)
+    progress.update("installing gitops-ctl")
+    try:
+        return await start_supervisor(Job(folder.path, None, request.options, request.owner, manager=True), clock=clock)
+    except TerminalError as error:
+        hint = f"the container {cluster_name(folder)}-control-plane has to run, with Kubernetes 1.30 or newer.  {ANEW}"
+        raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
 
 
 async def run_in_foreground(request: Request, *, progress: Progress, clock: Clock) -> str:
@@ -99,6 +110,7 @@ async def run_in_foreground(request: Request, *, progress: Progress, clock: Cloc
     Raises:
         GitopsError: as `bring_up`.
     """
+    _require_no_kind(SystemFolder(request.directory))
     return await supervise(await job_for(request, progress=progress), clock=clock)
 
 
@@ -114,7 +126,7 @@ async def job_for(request: Request, *, progress: Progress) -> Job:
 async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
     """Stop what `bring_up` made; with `purge` its data goes too.  False when nothing was up.
 
-    A cluster that was only named by its kubeconfig is forgotten, never touched.  What others put into the folder stays.
+    A cluster that was only named by its kubeconfig is forgotten, never touched; that of kind is its data, and goes on running.  What others put into the folder stays.
 
     Raises:
         TerminalError: it did not stop (LOCAL_SYSTEM).
@@ -131,15 +143,10 @@ async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
         return False
     was_up = await stop_supervisor(folder)
     state = folder.state()
-    if state is not None and state.kind == "kind":
-        kind = shutil.which("kind")
-        if kind is None:
-            raise BlockedError(
-                "the cluster was made with kind, which is not installed any more",
-                code=ErrorCode.TOOL_MISSING,
-                hint="install kind, or remove the container gitops-ctl-control-plane",
-            )
-        await delete_cluster(Path(kind), kubeconfig=folder.admin_kubeconfig)
+    if is_of_kind(folder):
+        if not purge:
+            return was_up
+        await delete_cluster(_installed_kind(folder), folder=folder)
     folder.clear_state()
     if purge:
         with folder.held():
@@ -156,18 +163,44 @@ async def _settled(folder: SystemFolder, *, progress: Progress, clock: Clock) ->
 
 
 async def _kind(request: Request) -> Path | None:
-    if request.provider is Provider.PROCESSES:
-        return None
-    if request.provider is Provider.AUTO and (request.needs_processes or from_assets(request.environment)):
+    """The program, where it is to make the cluster: a folder stays with what holds its data."""
+    folder = SystemFolder(request.directory)
+    is_due = request.provider is Provider.KIND or is_of_kind(folder)
+    if not is_due and (request.needs_processes or folder.etcd.exists() or from_assets(request.environment)):
         return None
     found = await find_kind()
-    if found is None and request.provider is Provider.KIND:
+    if found is None and is_due:
         raise BlockedError(
             "kind is not installed, or no container engine answers",
             code=ErrorCode.TOOL_MISSING,
-            hint="install kind and start docker or podman, or leave --provider out",
+            hint="install kind and start docker or podman, or leave --provider out and use another --directory",
         )
     return found
+
+
+def is_of_kind(folder: SystemFolder) -> bool:
+    """Whether kind was asked for the cluster of this folder, and not yet to remove it."""
+    return (state := folder.state()) is not None and state.kind == "kind"
+
+
+def _installed_kind(folder: SystemFolder) -> Path:
+    if (kind := shutil.which("kind")) is None:
+        raise BlockedError(
+            "the cluster was made with kind, which is not installed any more",
+            code=ErrorCode.TOOL_MISSING,
+            hint=f"install kind, or remove the container {cluster_name(folder)}-control-plane and the folder {folder.path}",
+        )
+    return Path(kind)
+
+
+def _require_no_kind(folder: SystemFolder) -> None:
+    if is_of_kind(folder):
+        raise BlockedError(
+            "a system of processes is asked for, and this folder has a cluster of kind",
+            code=ErrorCode.LOCAL_BUSY,
+            subject=str(folder.path),
+            hint="use another --directory, or remove that cluster with `gitops-ctl down --purge`",
+        )
 
 
 async def _external(request: Request, kubeconfig: Path, *, clock: Clock) -> SystemState:
@@ -204,5 +237,5 @@ def _require_nothing_else(folder: SystemFolder, state: SystemState | None) -> No
             "another local system is up in this folder",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
-            hint="stop it with `gitops-ctl down`, or use another --directory",
+            hint="stop it with `gitops-ctl down` (a cluster of kind: with --purge), or use another --directory",
         )

@@ -22,7 +22,8 @@ pytestmark = pytest.mark.cluster
 MANAGER = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
 KIND = """#!/bin/sh
 echo "$1" >> "{folder}/calls"
-if [ "$1" = create ]; then cp "{kubeconfig}" "$6"; fi
+if [ "$1" = create ]; then cp "{kubeconfig}" "$6"; echo "$4" > "{folder}/clusters"; fi
+if [ "$1" = get ]; then cat "{folder}/clusters" || true; fi
 """
 
 
@@ -65,5 +66,5 @@ async def test_the_manager_runs_beside_a_kind_cluster_with_its_own_account(
 
     await run("down", "--purge")
     assert not is_running(second["manager"])
-    assert (tmp_path / "calls").read_text().split() == ["get", "create", "delete"]
+    assert (tmp_path / "calls").read_text().split() == ["get", "create", "get", "export", "delete"]
     assert not (tmp_path / "system").exists()

@@ -15,6 +15,8 @@ from gitops_ctl.cli.demo.rollout.world import rollout_world
 from gitops_ctl.cli.demo.telling import play
 from gitops_ctl.cli.demo.topology.story import TopologyStory
 from gitops_ctl.cli.demo.topology.world import topology_world
+from gitops_ctl.cli.output import say
+from gitops_ctl.local.binaries import assets_warnings
 
 _keep = click.option("--keep", is_flag=True, help="Leave everything running until Ctrl-C, to look around.")
 
@@ -31,6 +33,8 @@ def demo(context: click.Context, *, keep: bool) -> None:
         (signal.SIGTERM, lambda *_: signal.raise_signal(signal.SIGINT)),
     ):
         context.call_on_close(partial(signal.signal, number, signal.signal(number, handler)))
+    for warning in assets_warnings():
+        say(warning, err=True)
     if context.invoked_subcommand is None:
         asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=_tell))
     elif keep:

@@ -3,21 +3,18 @@
 In scope: the choice, and the command lines given to `kind` (a stand-in that writes down what it gets).  Out of scope: real clusters.
 """
 
-import io
+from dataclasses import replace
 from pathlib import Path
-from unittest.mock import AsyncMock
 
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import BlockedError, TerminalError
-from gitops_ctl.local.binaries import ASSETS_VARIABLE, PROGRAMS, find_binaries
-from gitops_ctl.local.build import Builder
+from gitops_ctl.local.binaries import ASSETS_VARIABLE, PROGRAMS, assets_warnings
 from gitops_ctl.local.controlplane import Options
-from gitops_ctl.local.kind import find_kind
-from gitops_ctl.local.progress import LineProgress
+from gitops_ctl.local.kind import cluster_name, find_kind
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.system import Provider, Request, _kind, bring_up, job_for, take_down
+from gitops_ctl.local.system import Provider, Request, _kind, bring_up, job_for, run_in_foreground, take_down
 
 _KIND = """#!/bin/sh
 echo "$@" >> "{folder}/calls"
@@ -78,31 +75,32 @@ async def test_kind_counts_only_with_an_engine_that_answers(programs: FakeProgra
     assert await find_kind() == programs.folder / "kind"
 
 
-async def test_up_makes_a_kind_cluster_and_down_deletes_it(programs: FakePrograms, tmp_path: Path) -> None:
+async def test_up_makes_a_kind_cluster_and_only_a_purge_deletes_it(programs: FakePrograms, tmp_path: Path) -> None:
     programs.add_engine("docker", answers=True)
     programs.add_kind()
+    (programs.folder / "clusters").write_text(f"gitops-ctl\n{cluster_name(SystemFolder(tmp_path / 'other'))}\n")
     folder = SystemFolder(tmp_path / "system")
-    request = Request(folder.path, environment={})
-    state = await bring_up(request, progress=Silent(), clock=SystemClock())
-    kubeconfig = str(folder.admin_kubeconfig)
-    assert (state.kind, state.kubeconfig) == ("kind", kubeconfig)
-    assert await bring_up(request, progress=Silent(), clock=SystemClock()) == state
-    assert programs.calls == [
-        "get clusters",
-        f"create cluster --name gitops-ctl --kubeconfig {kubeconfig} --wait 180s",
-    ]
+    state = await bring_up(Request(folder.path, environment={}), progress=Silent(), clock=SystemClock())
+    assert (state.kind, state.kubeconfig) == ("kind", str(folder.admin_kubeconfig))
+    await take_down(folder, purge=False)
+    named = f"--name {cluster_name(folder)} --kubeconfig {folder.admin_kubeconfig}"
+    assert programs.calls == ["get clusters", f"create cluster {named} --wait 180s"]
     assert await take_down(folder, purge=True)
-    assert programs.calls[-1] == f"delete cluster --name gitops-ctl --kubeconfig {kubeconfig}"
+    assert programs.calls[-1] == f"delete cluster {named}"
     assert not folder.path.exists()
 
 
-async def test_a_kind_cluster_that_is_there_already_is_used(programs: FakePrograms, tmp_path: Path) -> None:
+@pytest.mark.parametrize(("is_there", "asked"), [(True, "export"), (False, "create")])
+async def test_the_next_up_uses_the_kind_cluster_or_makes_it_anew(
+    programs: FakePrograms, tmp_path: Path, is_there: bool, asked: str
+) -> None:
     programs.add_engine("docker", answers=True)
     programs.add_kind()
-    (programs.folder / "clusters").write_text("other\ngitops-ctl\n")
-    await bring_up(Request(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
-    kubeconfig = tmp_path / "system" / "admin.kubeconfig"
-    assert programs.calls[1:] == [f"export kubeconfig --name gitops-ctl --kubeconfig {kubeconfig}"]
+    request = Request(tmp_path / "system", environment={})
+    first = await bring_up(request, progress=Silent(), clock=SystemClock())
+    (programs.folder / "clusters").write_text(cluster_name(SystemFolder(request.directory)) if is_there else "")
+    assert await bring_up(request, progress=Silent(), clock=SystemClock()) == first
+    assert [call.split()[0] for call in programs.calls] == ["get", "create", "get", asked]
 
 
 async def test_what_kind_says_when_it_refuses_reaches_the_person(programs: FakePrograms, tmp_path: Path) -> None:
@@ -111,7 +109,9 @@ async def test_what_kind_says_when_it_refuses_reaches_the_person(programs: FakeP
     (programs.folder / "refuse").touch()
     with pytest.raises(TerminalError, match="no space for the image"):
         await bring_up(Request(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
-    assert SystemFolder(tmp_path / "system").state() is None
+    (programs.folder / "refuse").unlink()
+    await take_down(SystemFolder(tmp_path / "system"), purge=True)
+    assert programs.calls[-1].startswith("delete cluster"), "what is half made goes too"
 
 
 async def test_assets_come_before_kind_when_they_are_complete(programs: FakePrograms, tmp_path: Path) -> None:
@@ -147,14 +147,24 @@ async def test_down_says_so_when_kind_is_gone(
     await bring_up(Request(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(BlockedError, match="made with kind, which is not installed any more"):
-        await take_down(SystemFolder(tmp_path / "system"), purge=False)
+        await take_down(SystemFolder(tmp_path / "system"), purge=True)
 
 
-async def test_assets_of_envtest_are_passed_over_with_a_word(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_assets_of_envtest_are_passed_over_with_a_word(tmp_path: Path) -> None:
     for name in ("etcd", "kube-apiserver", "kubectl"):
         (tmp_path / name).touch(0o755)
-    monkeypatch.setenv(ASSETS_VARIABLE, str(tmp_path))
-    monkeypatch.setattr(Builder, "programs", AsyncMock(return_value={name: Path("built", name) for name in PROGRAMS}))
-    said = io.StringIO()
-    assert (await find_binaries(progress=LineProgress(said))).etcd == Path("built/etcd")
-    assert f"is not used: {tmp_path} lacks kube-controller-manager, kube-scheduler" in said.getvalue()
+    (warning,) = assets_warnings({ASSETS_VARIABLE: str(tmp_path)})
+    assert warning.endswith(f"is not used: {tmp_path} lacks kube-controller-manager, kube-scheduler")
+    assert assets_warnings({}) == []
+
+
+async def test_a_folder_stays_with_what_holds_its_data(programs: FakePrograms, tmp_path: Path) -> None:
+    programs.add_engine("docker", answers=True)
+    programs.add_kind()
+    (tmp_path / "processes" / "etcd").mkdir(parents=True)
+    assert await _kind(Request(tmp_path / "processes", environment={})) is None
+    request = Request(tmp_path / "kind", environment={})
+    await bring_up(request, progress=Silent(), clock=SystemClock())
+    for start, asked in ((run_in_foreground, request), (bring_up, replace(request, options=Options(audit=True)))):
+        with pytest.raises(BlockedError, match="this folder has a cluster of kind"):
+            await start(asked, progress=Silent(), clock=SystemClock())
