@@ -10,6 +10,8 @@ RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
     uv sync --project /source --frozen --no-default-groups --no-editable --compile-bytecode --link-mode copy
 
 FROM ${PYTHON_IMAGE}
+# The official images of Python come without the compiled standard library.
+RUN python -c 'import compileall, re, sysconfig; compileall.compile_dir(sysconfig.get_path("stdlib"), quiet=2, rx=re.compile("site-packages|/tests?/"))'
 COPY --from=build /opt/gitops-ctl /opt/gitops-ctl
 ENV HOME=/tmp
 USER 65532:65532

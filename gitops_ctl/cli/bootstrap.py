@@ -32,6 +32,7 @@ from gitops_ctl.cli.installing import (
     Tenant,
     applier_rights,
     git_source,
+    image_of,
     installed_image,
     planned,
     required_rules,
@@ -267,13 +268,18 @@ async def _bootstrap(wish: Wish) -> None:
 
 async def _product(client: KubeClient, *, image: str) -> list[JsonObject]:
     """The objects of this release, with the image that is named, else with the one that is installed."""
-    image = image or await installed_image(client)
+    shipped = product_objects()
     if not image:
-        say(
-            "warning: no image is published: the manager starts only on nodes that have one; name yours by --image",
-            err=True,
+        placeholder = next(filter(None, map(image_of, shipped)))
+        image = await installed_image(client) or placeholder
+        is_unknown = image == placeholder
+        why = (
+            "is in no registry: the manager starts only on nodes that have it"
+            if is_unknown
+            else "stays as it is installed"
         )
-    return [with_image(tree, image) if image else tree for tree in product_objects()]
+        say(f"{'warning: ' if is_unknown else ''}the image {image} {why}; --image names another", err=True)
+    return [with_image(tree, image) for tree in shipped]
 
 
 async def _present(client: KubeClient, wish: Wish) -> Present:

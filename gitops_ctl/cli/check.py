@@ -15,7 +15,7 @@ from gitops_ctl.cli.checktarget import Scope, open_repository, target_of
 from gitops_ctl.cli.findings import FORMS, Findings, write_findings
 from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.documents.batch import without_cycle_search
@@ -27,6 +27,10 @@ from gitops_ctl.scheduling.options import Options
 if TYPE_CHECKING:
     from gitops_ctl.documents.collection import DocumentSet
 
+_NODES: Final = "/api/v1/nodes"
+_CRDS: Final = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+_CRDS_A_PAGE: Final = 25
+"""One may be a megabyte and more."""
 _REFERENCES: Final = "gitops-ctl-topology-references"
 """The admission policy whose parameter object `--worker-namespace` stands for."""
 _ABOUT: Final = frozenset({GroupKind(WORKER_GROUP, "TopologySource")})
@@ -195,17 +199,29 @@ def _nodes_in(file: Path | None) -> Nodes | None:
     return _by_name(objects_in(file, kind="Node"))
 
 
-def _of_cluster(kubeconfig: Path | None, context: str | None) -> tuple[Nodes, tuple[JsonObject, ...]]:
-    """Its Nodes and its CustomResourceDefinitions."""
+def _of_cluster(kubeconfig: Path | None, context: str | None) -> tuple[Nodes | None, tuple[JsonObject, ...]]:
+    """Its Nodes and its CustomResourceDefinitions; a user who may list only one of them is warned."""
     # A cluster is asked by this option alone, and its client takes longer to load than a run takes.
     from gitops_ctl.cli.connection import Target, connected, run_async  # noqa: PLC0415
+    from gitops_ctl.cli.output import say  # noqa: PLC0415
 
-    async def read() -> tuple[Nodes, tuple[JsonObject, ...]]:
+    async def read() -> tuple[Nodes | None, tuple[JsonObject, ...]]:
+        found: dict[str, Sequence[JsonObject]] = {}
         async with connected(Target(kubeconfig, context, "")) as client:
-            crds = await client.list_all("/apis/apiextensions.k8s.io/v1/customresourcedefinitions")
-            return _by_name((await client.list_all("/api/v1/nodes")).items), tuple(crds.items)
+            for path, size in ((_NODES, 500), (_CRDS, _CRDS_A_PAGE)):
+                try:
+                    found[path] = (await client.collect(path, keep=_without_status, page_size=size)).items
+                except Forbidden as error:
+                    if path == _CRDS and not found:
+                        raise
+                    say(f"warning: left out: {error.message}", err=True)
+        return _by_name(found[_NODES]) if _NODES in found else None, tuple(found.get(_CRDS, ()))
 
     return run_async(read())
+
+
+def _without_status(tree: JsonObject) -> JsonObject:
+    return {name: value for name, value in tree.items() if name != "status"}
 
 
 def _by_name(trees: Iterable[JsonObject]) -> Nodes:

@@ -198,10 +198,15 @@ def with_image(tree: JsonObject, image: str) -> JsonObject:
     return {**tree, "spec": {**spec, "template": {**template, "spec": {**pod, "containers": containers}}}}
 
 
+def image_of(tree: JsonObject) -> str:
+    """That of the manager in its Deployment; empty for any other object."""
+    containers = objects_at(tree, "spec", "template", "spec", "containers")
+    return next((text_at(one, "image") for one in containers if text_at(one, "name") == "manager"), "")
+
+
 async def installed_image(client: KubeClient) -> str:
     """That of the manager in the cluster; empty where there is none."""
-    containers = objects_at(await client.find(_MANAGER_PATH) or EMPTY, "spec", "template", "spec", "containers")
-    return next((text_at(one, "image") for one in containers if text_at(one, "name") == "manager"), "")
+    return image_of(await client.find(_MANAGER_PATH) or EMPTY)
 
 
 async def planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, manager: str) -> Planned:

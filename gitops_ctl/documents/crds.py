@@ -37,7 +37,8 @@ def kinds_of(crd: JsonObject) -> Iterator[GroupVersionKind]:
     """The kinds that a CustomResourceDefinition serves."""
     group, kind = text_at(crd, "spec", "group"), text_at(crd, "spec", "names", "kind")
     for version in objects_at(crd, "spec", "versions"):
-        yield GroupVersionKind(group, text_at(version, "name"), kind)
+        if version.get("served") is not False:
+            yield GroupVersionKind(group, text_at(version, "name"), kind)
 
 
 def schema_of(crd: JsonObject, gvk: GroupVersionKind) -> KindSchema | None:

@@ -89,12 +89,13 @@ async def test_check_takes_a_kind_that_the_repository_does_not_define_from_the_c
     def crd(size_type):
         schema = {"type": "object", "properties": {"size": {"type": size_type}}}
         version = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}
+        gone = {**version, "name": "v1beta1", "served": False, "storage": False}
         names = {"kind": "Shelf", "plural": "shelves"}
         return {
             "apiVersion": "apiextensions.k8s.io/v1",
             "kind": "CustomResourceDefinition",
             "metadata": {"name": "shelves.checked.example.net"},
-            "spec": {"group": "checked.example.net", "scope": "Cluster", "names": names, "versions": [version]},
+            "spec": {"group": "checked.example.net", "scope": "Cluster", "names": names, "versions": [version, gone]},
         }
 
     async def check(*options):
@@ -111,3 +112,8 @@ async def test_check_takes_a_kind_that_the_repository_does_not_define_from_the_c
     assert (asked.code, "a.yaml:4:" in asked.out, "GC1016" in asked.out) == (1, True, False)
     (site / "crd.json").write_text(json.dumps(crd("string")))
     assert (await check("--cluster", "--strict")).code == 0, "that of the repository comes first"
+    (site / "b.yaml").write_text("apiVersion: checked.example.net/v1beta1\nkind: Shelf\nmetadata: {name: b}\n")
+    assert "v1beta1/Shelf is not served" in (await check("--cluster")).out
+    stranger = await run_cli("check", "--cluster", kubeconfig=control_plane.kubeconfig_for("stranger"), cwd=site)
+    assert (stranger.code, stranger.out) == (1, "")
+    assert "cannot list" in stranger.err
