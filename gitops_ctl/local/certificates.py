@@ -19,6 +19,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from gitops_ctl.core.clock import Clock
 
+_Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 _AUTHORITY_DAYS = 3650
 _LEAF_DAYS = 365
 _SERVER_NAMES = ("localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc")
@@ -27,16 +28,22 @@ _SERVER_ADDRESSES = ("127.0.0.1", "10.0.0.1", "127.96.0.1")
 
 
 class Authority:
-    """One certificate authority in a folder: `NAME.crt` and `NAME.key`, made when they are not there."""
+    """One certificate authority in a folder: `NAME.crt` and `NAME.key`, made when they are not there.
 
-    def __init__(self, directory: Path, name: str, *, clock: Clock) -> None:
+    With `checked_often` a new one gets an RSA key: it takes longer to make, and its signatures are the quickest to check.
+    """
+
+    def __init__(self, directory: Path, name: str, *, clock: Clock, checked_often: bool = False) -> None:
         self._directory = directory
         self._clock = clock
         self.certificate_path = directory / f"{name}.crt"
         key_path = directory / f"{name}.key"
         if not self.certificate_path.exists() or not key_path.exists():
-            self._create(name, key_path)
-        self._key = serialization.load_pem_private_key(key_path.read_bytes(), password=None)
+            self._create(name, key_path, key=_rsa_key() if checked_often else ec.generate_private_key(ec.SECP256R1()))
+        # The key is one that was made here; to prove its primes again would take as long as it took to find them.
+        self._key = serialization.load_pem_private_key(
+            key_path.read_bytes(), password=None, unsafe_skip_rsa_key_validation=True
+        )
         self._certificate = x509.load_pem_x509_certificate(self.certificate_path.read_bytes())
 
     def server(self, name: str) -> tuple[Path, Path]:
@@ -49,8 +56,7 @@ class Authority:
         """Certificate and key files of a Kubernetes user (the common name) in groups (the organisations)."""
         return self._issue(name, _subject(user, groups), extra=None)
 
-    def _create(self, name: str, key_path: Path) -> None:
-        key = ec.generate_private_key(ec.SECP256R1())
+    def _create(self, name: str, key_path: Path, *, key: _Key) -> None:
         subject = _subject(f"gitops-ctl local {name}", ())
         usage = x509.KeyUsage(
             digital_signature=True,
@@ -74,7 +80,7 @@ class Authority:
         write_private(self.certificate_path, certificate.public_bytes(serialization.Encoding.PEM))
 
     def _issue(self, name: str, subject: x509.Name, *, extra: x509.SubjectAlternativeName | None) -> tuple[Path, Path]:
-        assert isinstance(self._key, ec.EllipticCurvePrivateKey)
+        assert isinstance(self._key, _Key)
         key = ec.generate_private_key(ec.SECP256R1())
         purposes = [ExtendedKeyUsageOID.CLIENT_AUTH]
         builder = _builder(subject, self._certificate.subject, key.public_key(), self._clock.wall(), days=_LEAF_DAYS)
@@ -97,7 +103,7 @@ def service_account_key(directory: Path) -> tuple[Path, Path]:
     """Private and public key files for service account tokens, made when they are not there."""
     private, public = directory / "service-account.key", directory / "service-account.pub"
     if not private.exists() or not public.exists():
-        key = rsa.generate_private_key(public_exponent=65537, key_size=2048)
+        key = _rsa_key()
         write_private(private, _pem(key))
         write_private(
             public,
@@ -137,7 +143,12 @@ def write_private(path: Path, data: bytes) -> None:
 
 
 def _builder(
-    subject: x509.Name, issuer: x509.Name, key: ec.EllipticCurvePublicKey, now: datetime, *, days: int
+    subject: x509.Name,
+    issuer: x509.Name,
+    key: ec.EllipticCurvePublicKey | rsa.RSAPublicKey,
+    now: datetime,
+    *,
+    days: int,
 ) -> x509.CertificateBuilder:
     return (
         x509.CertificateBuilder()
@@ -155,7 +166,11 @@ def _subject(name: str, groups: tuple[str, ...]) -> x509.Name:
     return x509.Name([*organisations, x509.NameAttribute(NameOID.COMMON_NAME, name)])
 
 
-def _pem(key: ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey) -> bytes:
+def _rsa_key() -> rsa.RSAPrivateKey:
+    return rsa.generate_private_key(public_exponent=65537, key_size=2048)
+
+
+def _pem(key: _Key) -> bytes:
     return key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )

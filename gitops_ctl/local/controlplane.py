@@ -23,7 +23,7 @@ from gitops_ctl.local.certificates import Authority, service_account_key, write_
 from gitops_ctl.local.kwok import Kwok, kwok_argv, node_named
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.supervise import FEWER_COLLECTIONS, Exit, Family, ProcessSpec
+from gitops_ctl.local.supervise import FEWER_COLLECTIONS, Exit, Family, ProcessSpec, fewer_wake_ups
 
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
@@ -124,7 +124,7 @@ class ControlPlane:
     async def _start_store_and_server(self) -> None:
         ports = self.folder.ports()
         for _ in range(_START_ATTEMPTS):
-            ports = pick_ports(3, preferred=ports)
+            ports = pick_ports(4, preferred=ports)
             self.url = f"https://{LOOPBACK}:{ports[2]}"
             admin = self.kubeconfig_for("admin", user="gitops-ctl:admin", groups=("system:masters",))
             await self._family.spawn(self._etcd(ports))
@@ -191,11 +191,13 @@ class ControlPlane:
     def _etcd(self, ports: tuple[int, ...]) -> ProcessSpec:
         authority = Authority(self.folder.certs, "etcd-ca", clock=self._clock)
         certificate, key = authority.server("etcd")
-        client, peer = (f"https://{LOOPBACK}:{port}" for port in ports[:2])
+        client, peer, _, http = (f"https://{LOOPBACK}:{port}" for port in ports)
         flags = {
             "name": "local",
             "data-dir": self.folder.etcd,
             "listen-client-urls": client,
+            # On a port that it shares with plain HTTP, each gRPC call passes through Go's web server.
+            "listen-client-http-urls": http,
             "advertise-client-urls": client,
             "listen-peer-urls": peer,
             "initial-advertise-peer-urls": peer,
@@ -218,7 +220,7 @@ class ControlPlane:
         return self._spec("etcd", self._binaries.etcd, flags)
 
     def _apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:
-        authority = Authority(self.folder.certs, "ca", clock=self._clock)
+        authority = _authority(self.folder, self._clock)
         certificate, key = authority.server("kube-apiserver")
         etcd_authority = Authority(self.folder.certs, "etcd-ca", clock=self._clock)
         etcd_certificate, etcd_key = etcd_authority.client("etcd-client", user="kube-apiserver")
@@ -289,14 +291,15 @@ class ControlPlane:
 
     def _spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
         argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()))
-        return ProcessSpec(name, argv, self.folder.logs / f"{name}.log", environment=FEWER_COLLECTIONS)
+        environment = {**FEWER_COLLECTIONS, **fewer_wake_ups()}
+        return ProcessSpec(name, argv, self.folder.logs / f"{name}.log", environment=environment)
 
 
 def issue_kubeconfig(
     folder: SystemFolder, name: str, *, server: str, user: str, groups: tuple[str, ...] = (), clock: Clock
 ) -> Path:
     """Write `NAME.kubeconfig` with a client certificate for `user` in `groups`; also for a system that another process runs."""
-    authority = Authority(folder.certs, "ca", clock=clock)
+    authority = _authority(folder, clock)
     certificate, key = authority.client(name, user=user, groups=groups)
     path = folder.path / f"{name}.kubeconfig"
     write_kubeconfig(path, server=server, authority=authority.certificate_path, certificate=certificate, key=key)
@@ -309,6 +312,11 @@ def client_context(folder: SystemFolder, kubeconfig: Path) -> ssl.SSLContext:
     pair = folder.certs / f"{kubeconfig.stem}.crt", folder.certs / f"{kubeconfig.stem}.key"
     context.load_cert_chain(*pair)
     return context
+
+
+def _authority(folder: SystemFolder, clock: Clock) -> Authority:
+    # The API server checks the certificate of a client at each request, not once for a connection.
+    return Authority(folder.certs, "ca", clock=clock, checked_often=True)
 
 
 def _failure(message: str, log: Path) -> TerminalError:

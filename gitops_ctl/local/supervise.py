@@ -50,6 +50,15 @@ class Exit:
         return f"exited with status {self.status}"
 
 
+def fewer_wake_ups() -> Mapping[str, str]:
+    """For Go servers: timers that are due within 50 ms of each other fire together.  What comes over a socket is never late.
+
+    An idle API server spends most of its CPU on waking up for one of hundreds of timers.  Only where Go is held to one core: with more,
+    its threads wait for each other in short sleeps.
+    """
+    return {"GITOPS_CTL_TIMER_SLACK_NS": "50000000"} if os.environ.get("GOMAXPROCS") == "1" else {}
+
+
 def tied_argv(argv: tuple[str, ...]) -> tuple[str, ...]:
     """The command line that runs `argv` so that it dies with this process."""
     return (sys.executable, "-I", "-S", str(_SHIM), str(os.getpid()), *argv)

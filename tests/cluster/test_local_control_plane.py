@@ -14,6 +14,10 @@ from tests.support.processes import until
 
 pytestmark = pytest.mark.cluster
 
+SETTINGS = b"\x04\x00\x00\x00\x00\x00"
+"""Type, flags and stream of the frame with which each side of HTTP/2 begins; its length comes before them."""
+NO_SETTINGS = bytes(3) + SETTINGS
+
 
 def test_the_server_is_ready_and_of_the_pinned_version(control_plane: ControlPlaneHandle) -> None:
     assert control_plane.request("GET", "/readyz").body == "ok"
@@ -34,23 +38,34 @@ def test_an_anonymous_request_is_refused(control_plane: ControlPlaneHandle) -> N
     assert b" 401 " in asyncio.run(status_line())
 
 
-def test_a_certificate_of_the_api_does_not_open_the_store(control_plane: ControlPlaneHandle) -> None:
-    port = control_plane.folder.ports()[0]
+@pytest.mark.parametrize(
+    ("place", "protocol", "sent", "answer"),
+    [
+        (0, "h2", b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" + NO_SETTINGS, SETTINGS),
+        (3, "http/1.1", b"GET /version HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", b"etcdserver"),
+    ],
+    ids=["gRPC", "HTTP"],
+)
+def test_a_certificate_of_the_api_does_not_open_the_store(
+    control_plane: ControlPlaneHandle, place: int, protocol: str, sent: bytes, answer: bytes
+) -> None:
+    port = control_plane.folder.ports()[place]
     context = ssl.create_default_context(cafile=str(control_plane.folder.certs / "etcd-ca.crt"))
+    context.set_alpn_protocols([protocol])
     certs = control_plane.folder.certs
 
     async def ask() -> bytes:
         reader, writer = await asyncio.open_connection("127.0.0.1", port, ssl=context)
-        writer.write(b"GET /version HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
-        answer = await reader.read()
+        writer.write(sent)
+        said = await reader.read(4096)
         writer.close()
-        return answer
+        return said
 
     context.load_cert_chain(certs / "admin.crt", certs / "admin.key")
     with pytest.raises((ssl.SSLError, ConnectionError)):
         asyncio.run(ask())
     context.load_cert_chain(certs / "etcd-client.crt", certs / "etcd-client.key")
-    assert b"etcdserver" in asyncio.run(ask())
+    assert answer in asyncio.run(ask())
 
 
 def test_a_new_namespace_gets_its_service_account_and_its_owned_objects_are_collected(

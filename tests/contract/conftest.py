@@ -42,7 +42,7 @@ async def _compact(real_server: Any, session: aiohttp.ClientSession) -> None:
     certificates = real_server.folder.certs
     tls = ssl.create_default_context(cafile=str(certificates / "etcd-ca.crt"))
     tls.load_cert_chain(certificates / "etcd-client.crt", certificates / "etcd-client.key")
-    store = f"https://127.0.0.1:{real_server.folder.ports()[0]}/v3/kv"
+    store = f"https://127.0.0.1:{real_server.folder.ports()[3]}/v3/kv"
     async with session.post(f"{store}/compaction", json={"revision": "20"}, ssl=tls) as answer:
         text = await answer.text()
         assert answer.status == 200 or "has been compacted" in text, text

@@ -84,6 +84,14 @@ def test_a_client_certificate_names_user_and_groups_and_cannot_be_a_server(tmp_p
     assert stat.S_IMODE(key.stat().st_mode) == 0o600
 
 
+@pytest.mark.parametrize("made_so", [False, True])
+def test_an_authority_that_is_there_signs_whichever_sort_its_key_is(tmp_path: Path, made_so: bool) -> None:
+    made = Authority(tmp_path, "ca", clock=SystemClock(), checked_often=made_so)
+    root = x509.load_pem_x509_certificate(made.certificate_path.read_bytes())
+    path, _ = Authority(tmp_path, "ca", clock=SystemClock(), checked_often=not made_so).client("who", user="u")
+    x509.load_pem_x509_certificate(path.read_bytes()).verify_directly_issued_by(root)
+
+
 def test_a_kubeconfig_holds_everything_and_is_private(tmp_path: Path) -> None:
     path = issue_kubeconfig(
         SystemFolder(tmp_path), "author", server="https://127.0.0.1:6443", user="network-author", clock=SystemClock()

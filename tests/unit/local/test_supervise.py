@@ -8,11 +8,12 @@ import os
 import signal
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from gitops_ctl.local.supervise import Family, ProcessSpec, log_tail
+from gitops_ctl.local.supervise import Family, ProcessSpec, fewer_wake_ups, log_tail
 from tests.support.processes import is_running, until
 
 WAIT = "import time; print('ready', flush=True); time.sleep(600)"
@@ -30,6 +31,18 @@ async def test_the_first_exit_names_the_process_its_status_and_the_end_of_its_lo
     assert (ended.name, ended.cause, ended.tail) == ("ends", "exited with status 3", "one\ntwo")
     await family.stop()
     assert family.pids == {}
+
+
+@pytest.mark.parametrize(("cores", "late"), [("1", True), ("2", False)])
+async def test_timers_may_be_late_only_for_a_server_that_is_held_to_one_core(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, cores: str, late: bool
+) -> None:
+    monkeypatch.setenv("GOMAXPROCS", cores)
+    tells = spec(tmp_path, "server", "print(open('/proc/self/timerslack_ns').read(), end='')")
+    family = Family()
+    await family.spawn(replace(tells, environment=fewer_wake_ups()))
+    assert ((await family.first_exit()).tail == "50000000") is late
+    await family.stop()
 
 
 async def test_a_signal_is_named(tmp_path: Path) -> None:
