@@ -117,9 +117,20 @@ def test_an_object_with_every_member_is_accepted(judge: Judge, kind: str):
     assert judge.says(FULL[kind]) == ""
 
 
-@pytest.mark.parametrize(
-    ("kind", "broken"), VIOLATIONS, ids=[f"{kind} {broken.path} {broken.keyword}" for kind, broken in VIOLATIONS]
-)
+def sampled_violations() -> Iterator[Any]:
+    """Every day the first of each keyword in the spec and in the status of each kind, and each twentieth; the others in `make soak`.
+
+    That the server has all of them is shown by what it stores.
+    """
+    seen: set[tuple[str, bool, str]] = set()
+    for number, (kind, broken) in enumerate(VIOLATIONS):
+        sort = (kind, broken.path.startswith("status"), broken.keyword)
+        marks = pytest.mark.soak if sort in seen and number % 20 else ()
+        seen.add(sort)
+        yield pytest.param(kind, broken, marks=marks, id=f"{kind} {broken.path} {broken.keyword}")
+
+
+@pytest.mark.parametrize(("kind", "broken"), list(sampled_violations()))
 def test_every_keyword_holds_on_the_server(judge: Judge, kind: str, broken: Violation):
     tree = broken.tree if broken.path.startswith("status") else {k: v for k, v in broken.tree.items() if k != "status"}
     answer = judge.says(tree)
