@@ -179,8 +179,8 @@ async def test_promise_07_at_every_write_of_deleting_the_sync(lives: Lives, afte
     outsider = {"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "outsider"}, "data": {"value": "own"}}
     await world.admin.create(f"/api/v1/namespaces/{world.namespace}/configmaps", outsider)
     commit = world.commit({f"site/n{index}.yaml": config_map(f"n{index}") for index in range(3)})
+    world.poke()
     for k in range(1, MOST_WRITES):
-        await lives.begin()
         await world.sync(deletionPolicy="Delete", prune={"enabled": True, "allowEmpty": True, "maxPercent": 100})
         await until(lambda: ready(world, commit), what="the Sync is applied again", timeout_s=60)
 

@@ -13,6 +13,7 @@ from typing import Any
 import aiohttp
 
 from tests.doubles.apiserver import FakeApiServer
+from tests.support.processes import pauses_s
 
 APPLY = "application/apply-patch+yaml"
 MERGE = "application/merge-patch+json"
@@ -154,13 +155,14 @@ class Api:
 
     async def until(self, what: Callable[[], Awaitable[bool]], *, seconds: float = 40.0) -> None:
         """Wait until `what` holds.  Controllers of a real cluster work by themselves; the double is told to."""
+        pauses = pauses_s()
         async with asyncio.timeout(seconds):
             while True:
                 if self._fake is not None:
                     self._fake.api.collect()
                 if await what():
                     return
-                await asyncio.sleep(0.05)
+                await asyncio.sleep(next(pauses))
 
     async def is_gone(self, path: str) -> bool:
         return (await self.get(path)).status == 404

@@ -105,7 +105,7 @@ class Scene:
         """The policy of this module is in force, a cluster runs in mode `enabled`, and the bystander is applied."""
         scene = cls(world, RepoBuilder(folder / "bystander"), Reviews())
         scene.listen()
-        world.push({POLICY_PATH: attacked_policy(world.keys)}, by=ADMIN)
+        world.commit({POLICY_PATH: attacked_policy(world.keys)}, by=ADMIN)
         tip = world.push({CLUSTER: talos("enabled")}, by=AUTHOR)
         root = scene.bystander.commit(
             {POLICY_PATH: policy_text(world.keys, people=(AUTHOR, PLATFORM, ADMIN)), "site/b.yaml": config_map(OTHER)},
@@ -113,7 +113,7 @@ class Scene:
         )
         await scene._follow(root)
         await world.until_applied(tip)
-        await scene.others_go_on()
+        await world.until_applied(root, OTHER)
         return scene
 
     def listen(self) -> None:

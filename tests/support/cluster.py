@@ -16,6 +16,7 @@ import sys
 from collections.abc import AsyncIterator, Iterator, Mapping
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Any, Protocol
 
@@ -59,7 +60,7 @@ class ControlPlaneHandle:
         self.binaries = binaries
         self.audit = Path(state.audit_log)
 
-    @property
+    @cached_property
     def ssl_context(self) -> ssl.SSLContext:
         """TLS context of the administrator."""
         return client_context(self.folder, self.kubeconfig)
@@ -113,7 +114,9 @@ class AuditLog:
             stream.seek(self._start)
             # The last line may still be being written.
             lines = stream.read().split(b"\n")[:-1]
-        events = [json.loads(line) for line in lines]
+        # Most lines are of others, and need not be parsed to see it.
+        user_word, namespace_word = user.encode(), namespace.encode()
+        events = [json.loads(line) for line in lines if user_word in line and namespace_word in line]
         return [
             event
             for event in events
