@@ -18,8 +18,8 @@ class Streams:
     def __init__(self, api: ApiServer, *, bookmark_s: float = 60.0) -> None:
         self._api = api
         self._bookmark_s = bookmark_s
-        self._changed = asyncio.Event()
-        self._stopping = asyncio.Event()
+        self._waiting: dict[asyncio.Future[None], Watch | None] = {}
+        self._changes = self._drops = 0
 
     def attach(self) -> None:
         """Hear of every change from now on."""
@@ -31,24 +31,27 @@ class Streams:
 
     def drop(self) -> None:
         """End every open stream."""
-        self._stopping.set()
-        self._stopping = asyncio.Event()
+        self._drops += 1
+        for waiting in self._waiting:
+            _release(waiting)
 
     def _wake(self, _: Change) -> None:
-        self._changed.set()
-        self._changed = asyncio.Event()
+        self._changes += 1
+        for waiting, watch in self._waiting.items():
+            if not waiting.done() and (watch is None or not watch.pass_over()):
+                _release(waiting)
 
     async def events(
         self, watch: Watch, query: Mapping[str, str], *, fault: Entry | None = None
     ) -> AsyncIterator[Tree]:
         """Events and bookmarks of one watch until its time is over."""
-        loop, stopping = asyncio.get_running_loop(), self._stopping
+        loop, drops = asyncio.get_running_loop(), self._drops
         timeout_s = float(query.get("timeoutSeconds") or 1800)
         end, bookmark_at = loop.time() + timeout_s, loop.time() + self._bookmark_s
         last = end - LEAD_S if timeout_s > LEAD_S else end - timeout_s / 2
         sent = 0
-        while not stopping.is_set() and not watch.ended:
-            changed = self._changed
+        while drops == self._drops and not watch.ended:
+            changes = self._changes
             silent = self._is_silent(watch, fault, sent)
             for event in () if silent else watch.poll():
                 sent += 1
@@ -60,7 +63,22 @@ class Streams:
                 yield watch.bookmark()
             last = float("inf") if now >= last else last
             bookmark_at = now + self._bookmark_s if now >= bookmark_at else bookmark_at
-            await _first_of(changed, stopping, timeout_s=max(0.0, min(end, bookmark_at, last) - loop.time()))
+            if (changes, drops) == (self._changes, self._drops):
+                await self._news(None if silent else watch, until=min(end, bookmark_at, last))
+            else:
+                await asyncio.sleep(0)
+
+    async def _news(self, watch: Watch | None, *, until: float) -> None:
+        """Wait for a change that concerns the watch, without one for any; or for the end of all streams, or for that time."""
+        loop = asyncio.get_running_loop()
+        waiting = loop.create_future()
+        self._waiting[waiting] = watch
+        timer = loop.call_at(until, _release, waiting)
+        try:
+            await waiting
+        finally:
+            timer.cancel()
+            del self._waiting[waiting]
 
     @staticmethod
     def _is_silent(watch: Watch, fault: Entry | None, sent: int) -> bool:
@@ -70,11 +88,6 @@ class Streams:
         return watch.is_ahead or (fault is not None and fault.fault is Fault.FUTURE_VERSION)
 
 
-async def _first_of(*events: asyncio.Event, timeout_s: float) -> None:
-    """Return when one of the events is set, or after the time."""
-    tasks = [asyncio.ensure_future(event.wait()) for event in events]
-    try:
-        await asyncio.wait(tasks, timeout=timeout_s, return_when=asyncio.FIRST_COMPLETED)
-    finally:
-        for task in tasks:
-            task.cancel()
+def _release(waiting: asyncio.Future[None]) -> None:
+    if not waiting.done():
+        waiting.set_result(None)

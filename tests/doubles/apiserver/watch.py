@@ -57,6 +57,13 @@ class Watch:
         self.version = max(self.version, self.store.version)
         return events
 
+    def pass_over(self) -> bool:
+        """Go past the changes of other kinds; False, and stay, when there is something to poll."""
+        if self.is_ahead or self.version < self.store.floor or self.store.after(self.resource.collection, self.version):
+            return False
+        self.version = self.store.version
+        return True
+
     @property
     def is_ahead(self) -> bool:
         """Whether the stream began at a version that the store has not reached."""

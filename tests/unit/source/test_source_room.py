@@ -258,6 +258,8 @@ async def test_a_source_that_is_made_anew_during_a_pass_inherits_nothing(lab: La
 async def test_promise_10_sources_that_hang_hold_up_none_that_failed_quickly_or_was_changed(lab: Lab) -> None:
     for number in range(SLOW_PER_NAMESPACE + 1):
         await lab.create(f"slow-{number}", url=SLOW, ref={"branch": f"b{number}"}, suspend=True)
+        # A change during the first pass would make the next one fetch without asking for the ref.
+        await lab.look(f"slow-{number}")
         await lab.look(f"slow-{number}", suspend=False)
     for number in range(SLOW_PER_NAMESPACE + 1):
         patch: Any = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "again"}}}
