@@ -75,7 +75,8 @@ class KueueStandIn:
         """Work until cancelled: each time a few writes, so that others act in between."""
         while True:
             for _ in range(8):
-                self.step()
+                if not self.step():
+                    break
             await clock.sleep(every_s)
 
     def restart(self) -> None:

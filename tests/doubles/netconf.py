@@ -31,6 +31,16 @@ class MemoryDevice(DeviceFile):
         super().__init__(Path("memory"), now=now)
         self.now = now
         self._text = msgspec.json.encode(device)
+        self._at_rest: tuple[float, bytes] | None = None
+
+    def read(self) -> dict[str, Any]:
+        """As the device is now; what time does to it is found out once for each moment and state."""
+        found = self.now(), self._text
+        if found != self._at_rest:
+            super().read()
+            self._at_rest = found if found[1] is self._text else None
+        device: dict[str, Any] = msgspec.json.decode(self._text)
+        return device
 
     def fault(self, kind: str, **members: Any) -> None:
         """See tools/peers/iosxe/netconf.py."""

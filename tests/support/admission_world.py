@@ -37,6 +37,7 @@ from gitops_ctl.rollout.steps.ports import Ports
 from tests.doubles.apiserver import ApiServer
 from tests.doubles.apiserver.api import Snapshot
 from tests.doubles.apiserver.direct import direct_client
+from tests.doubles.apiserver.schema_facts import Fact
 from tests.doubles.apiserver.structure import copied
 from tests.doubles.peer_crds import install
 from tests.support.kube_clock import JumpingClock
@@ -58,6 +59,7 @@ GATED = {
     "network": {"enabled": True, "requireCompleteEvidence": True, "requiredInterfaces": [INTERFACE]},
 }
 """`health` of a plan with a network gate."""
+_campaign_of = Fact(lambda stored: campaign_state(copied(stored)), most=100)
 
 
 def a_sample(**changes: Any) -> dict[str, Any]:
@@ -298,7 +300,8 @@ class AdmissionWorld:
         self.faults, self.memo = Faults(), FleetMemo()
 
     def campaign(self, name: str = "spring") -> CampaignState:
-        found = campaign_state(self.tree(ROLLOUTS, name))
+        stored = self.api.store.get(ROLLOUTS, (NAMESPACE, name))
+        found = None if stored is None else _campaign_of(stored)
         assert found is not None
         return found
 

@@ -4,6 +4,8 @@ import asyncio
 import heapq
 from datetime import UTC, datetime, timedelta
 
+_BEGIN = datetime(2026, 1, 1, tzinfo=UTC)
+
 
 class JumpingClock:
     """`sleep` jumps ahead at once and remembers for how long; the wall clock can be set to anything."""
@@ -17,7 +19,7 @@ class JumpingClock:
         return self.now_s
 
     def wall(self) -> datetime:
-        return datetime(2026, 1, 1, tzinfo=UTC) + timedelta(seconds=self.now_s) + self.wall_offset
+        return _BEGIN + timedelta(seconds=self.now_s) + self.wall_offset
 
     async def sleep(self, seconds: float) -> None:
         self.slept.append(seconds)

@@ -3,6 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from typing import NamedTuple
 
 from tests.doubles.apiserver import crds, discovery, rbac
 from tests.doubles.apiserver.answers import (
@@ -33,8 +34,7 @@ NAMESPACES = ("default", "kube-system", "kube-public", "kube-node-lease")
 VERSION = {"major": "1", "minor": "36", "gitVersion": "v1.36.3", "platform": "linux/amd64"}
 
 
-@dataclass(frozen=True, slots=True)
-class AuditEntry:
+class AuditEntry(NamedTuple):
     """One request, as an audit log keeps it."""
 
     user_agent: str

@@ -6,6 +6,8 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, TypeAlias
 
+import msgspec
+
 from tests.doubles.apiserver import structure
 from tests.doubles.apiserver.answers import Cause, Tree, bad_request, forbidden_field, invalid_value, required
 from tests.doubles.apiserver.resources import Resource
@@ -42,7 +44,7 @@ def normal(shape: Shape, value: Any, path: str = "") -> tuple[Any, list[str]]:
         ApiError: 400, a value of the wrong type.
     """
     if shape.is_open:
-        return _without_nulls(value), []
+        return _without_nulls(value) if b"null" in msgspec.json.encode(value) else copied(value), []
     shape = shape.resolved(value)
     if shape.kind == "map":
         return _normal_map(shape, value, path)
@@ -74,8 +76,11 @@ def _normal_map(shape: Shape, value: Any, path: str) -> tuple[Any, list[str]]:
     unknown: list[str] = []
     result: Tree = {}
     for name, item in value.items():
-        where = f"{path}.{name}" if path else name
         child = shape.child(name)
+        if child is not None and child.scalar == "string" and isinstance(item, str):
+            result[name] = item
+            continue
+        where = f"{path}.{name}" if path else name
         if child is None:
             unknown.append(where)
         elif item is not None:
@@ -116,8 +121,7 @@ def materialised(shape: Shape, value: Any) -> Any:
         if name not in result and child is not None and child.kind == "list":
             result[name] = None
     for name, item in result.items():
-        child = shape.child(name)
-        if child is not None:
+        if not isinstance(item, str) and (child := shape.child(name)) is not None:
             result[name] = materialised(child, item)
     return result
 

@@ -3,7 +3,7 @@
 import hashlib
 import re
 from functools import cache, lru_cache
-from typing import Any
+from typing import Any, TypeAlias
 
 import msgspec
 from cel_expr_python import cel
@@ -12,6 +12,9 @@ from cel_expr_python.ext import ext_optional, ext_strings
 from gitops_ctl.core.goduration import nanoseconds
 from tests.doubles.apiserver.answers import not_implemented
 from tests.doubles.apiserver.schema_facts import ANY, Fact, Schema
+
+Members: TypeAlias = dict[str, "Members"]
+"""A part of a tree, by the names that lead to it; without any, all of it."""
 
 RESERVED = frozenset(
     [
@@ -40,6 +43,8 @@ RESERVED = frozenset(
 )
 IDENTIFIER = re.compile(r"^[A-Za-z_][A-Za-z0-9_]*$")
 ESCAPES = (("__", "__underscores__"), (".", "__dot__"), ("-", "__dash__"), ("/", "__slash__"))
+MENTION = re.compile(r"\b(?:self|oldSelf)\b((?:\.[A-Za-z_]\w*\b(?!\s*\())*)")
+"""`self` or `oldSelf`, and the members that are selected of it; what is called is no member."""
 MOST_ANSWERS = 100_000
 _answers: dict[tuple[str, bytes], bool] = {}
 
@@ -77,6 +82,8 @@ class Rules:
         Raises:
             RuleFailed: it is neither true nor false.
         """
+        read = _read_by(text)
+        value, old = _only(read, value), _only(read, old)
         # To hand a tree to the engine takes far longer than to write it as JSON, and stories ask the same again and again.
         question = text, hashlib.blake2b(msgspec.json.encode((value, old)), digest_size=16).digest()
         if question not in _answers:
@@ -99,6 +106,24 @@ class Rules:
             return self.compile(text).eval(data={"self": value, "oldSelf": old})
         except RuntimeError as error:
             raise RuleFailed(str(error)) from error
+
+
+@cache
+def _read_by(text: str) -> Members:
+    """What a rule can see of its two values."""
+    return _members([found.split(".")[1:] for found in MENTION.findall(text)])
+
+
+def _members(paths: list[list[str]]) -> Members:
+    if not all(paths):
+        return {}
+    return {first: _members([path[1:] for path in paths if path[0] == first]) for first, *_ in paths}
+
+
+def _only(members: Members, value: Any) -> Any:
+    if not members or not isinstance(value, dict):
+        return value
+    return {name: _only(below, value[name]) for name, below in members.items() if name in value}
 
 
 def _with_durations(value: Any) -> Any:

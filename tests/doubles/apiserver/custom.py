@@ -9,7 +9,7 @@ import msgspec
 
 from tests.doubles.apiserver.answers import Cause, Tree, not_implemented
 from tests.doubles.apiserver.cel import RuleFailed, Rules, bound, escaped, is_transition
-from tests.doubles.apiserver.schema_facts import Fact, Schema
+from tests.doubles.apiserver.schema_facts import ANY, Fact, Schema
 from tests.doubles.apiserver.structural import BLOCKING, child_schema, duplicates
 from tests.doubles.apiserver.structural import problems as schema_problems
 from tests.doubles.apiserver.structure import same
@@ -60,8 +60,8 @@ _verdicts = Fact(_unknown)
 
 
 def _problems(schema: Schema, new: Tree, old: Tree | None, *, rules: Rules) -> list[Cause]:
-    found = list(schema_problems(schema, new, skip=TYPE_AND_METADATA))
-    found += duplicates(schema, new)
+    found = list(schema_problems(schema, new, skip=TYPE_AND_METADATA, old=old))
+    found += duplicates(schema, new, old=old)
     if old is not None:
         found = [cause for cause in found if not _unchanged(cause.field, new, old)]
     if not has_rules(schema):
@@ -130,15 +130,15 @@ class _Walker:
             known = schema.get("properties", {})
             for name, item in new.items():
                 child = child_schema(schema, name)
-                if child is not None and item is not None:
+                if child is not None and item is not None and has_rules(child):
                     where = f"{path}.{name}" if path else name
                     if "additionalProperties" in schema and name not in known:
                         where = f"{path}[{name}]"
                     yield from self._walk(child, pair.member(name, escaped(name) if name in known else name), where)
-        elif isinstance(new, list):
+        elif isinstance(new, list) and has_rules(schema.get("items", ANY)):
             for number, item in enumerate(new):
                 place = _partner(schema, item, old)
-                yield from self._walk(schema.get("items", {}), pair.item(number, place), f"{path}[{number}]")
+                yield from self._walk(schema["items"], pair.item(number, place), f"{path}[{number}]")
 
     def _rule(self, rule: Mapping[str, Any], pair: "_Pair", path: str) -> Iterator[Cause]:
         text = rule["rule"]

@@ -21,11 +21,14 @@ from gitops_ctl.kube.transport import KubeClient
 from tests.doubles.apiserver.answers import ApiError, Tree
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.request import Answer, Request
+from tests.doubles.apiserver.schema_facts import Fact
 from tests.doubles.apiserver.streams import Streams
 from tests.doubles.apiserver.watch import Watch
 
 Side: TypeAlias = Literal["before", "after"]
 Point: TypeAlias = Callable[[Call, Side], None]
+_text_of = Fact(msgspec.json.encode, most=200)
+"""Of a stored object: most are read many times."""
 
 
 def _ignore(_: Call, __: Side) -> None:
@@ -62,6 +65,8 @@ class DirectExchange(Exchange):
             self._point(call, "before")
             answer = self._api.handle(self._request(call))
             self._point(call, "after")
+        if answer.code == 200 and call.verb == "get" and not isinstance(answer.body, str):
+            return _text_of(answer.body)
         if answer.code < 300:
             return _bytes(answer)
         raise self._error(answer, call)

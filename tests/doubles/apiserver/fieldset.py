@@ -6,9 +6,12 @@ A path is a tuple of steps in the wire form of `fieldsV1`: `f:name` a member, `k
 
 import json
 from collections.abc import Iterable, Mapping
+from functools import lru_cache
 from itertools import pairwise
 from json.encoder import encode_basestring
 from typing import Any, TypeAlias
+
+import msgspec
 
 Path: TypeAlias = tuple[str, ...]
 FieldSet: TypeAlias = frozenset[Path]
@@ -29,8 +32,9 @@ def compact(value: Any) -> str:
     return _encoder.encode(value)
 
 
-def encode(paths: Iterable[Path]) -> dict[str, Any]:
-    """The tree of `fieldsV1`; `.` marks an inner path that is a member itself."""
+@lru_cache(maxsize=1024)
+def encode(paths: FieldSet) -> dict[str, Any]:
+    """The tree of `fieldsV1`; `.` marks an inner path that is a member itself.  Do not change it."""
     tree: dict[str, Any] = {}
     members = sorted(paths)
     for path, following in pairwise([*members, ()]):
@@ -44,6 +48,11 @@ def encode(paths: Iterable[Path]) -> dict[str, Any]:
 
 def decode(tree: Mapping[str, Any]) -> FieldSet:
     """The paths of a `fieldsV1` tree."""
+    return _decoded(msgspec.json.encode(tree))
+
+
+@lru_cache(maxsize=1024)
+def _decoded(tree: bytes) -> FieldSet:
     found: set[Path] = set()
 
     def walk(node: Mapping[str, Any], path: Path) -> None:
@@ -55,7 +64,7 @@ def decode(tree: Mapping[str, Any]) -> FieldSet:
             else:
                 found.add((*path, step))
 
-    walk(tree, ())
+    walk(msgspec.json.decode(tree), ())
     return frozenset(found)
 
 

@@ -3,6 +3,7 @@
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from typing import Any
 
 import yaml
@@ -92,6 +93,7 @@ class Target:
         return verbs.get(request.method, request.method.lower())
 
 
+@lru_cache(maxsize=4096)
 def target_of(path: str) -> Target:
     """Read a resource path.
 
@@ -128,8 +130,9 @@ def _strict_json(data: bytes) -> Any:
 
     def members(pairs: list[tuple[str, Any]]) -> dict[str, Any]:
         result = dict(pairs)
-        names = [name for name, _ in pairs]
-        twice.extend((result, name) for name in result if names.count(name) > 1)
+        if len(result) < len(pairs):
+            names = [name for name, _ in pairs]
+            twice.extend((result, name) for name in result if names.count(name) > 1)
         return result
 
     tree = json.loads(data, object_pairs_hook=members)

@@ -16,11 +16,20 @@ BLOCKING = frozenset(
 )
 
 _COMBINING = frozenset({"allOf", "anyOf", "oneOf", "not"})
+_JSON_TYPES = {
+    bool: "boolean",
+    str: "string",
+    int: "integer",
+    float: "number",
+    list: "array",
+    dict: "object",
+    type(None): "null",
+}
 
 
 def child_schema(schema: Schema, name: str) -> Schema | None:
     """The schema of a member; None when the type does not have it."""
-    found = schema.get("properties", {}).get(name)
+    found = schema.get("properties", ANY).get(name)
     if found is None and isinstance(schema.get("additionalProperties"), dict):
         found = schema["additionalProperties"]
     result: Schema | None = found
@@ -42,7 +51,11 @@ def pruned(schema: Schema, value: Any, path: str = "", *, top: bool = False) -> 
     embedded = top or bool(schema.get("x-kubernetes-embedded-resource"))
     open_map = bool(schema.get("x-kubernetes-preserve-unknown-fields")) or schema.get("additionalProperties") is True
     result: dict[str, Any] = {}
+    declared = schema.get("properties", ANY)
     for name, item in value.items():
+        if name in declared and not isinstance(item, (dict, list)):
+            result[name] = item
+            continue
         where = f"{path}.{name}" if path else name
         child = child_schema(schema, name)
         if embedded and name in ("apiVersion", "kind", "metadata"):
@@ -67,13 +80,12 @@ def defaulted(schema: Schema, value: Any, *, nulls: bool = False) -> Any:
         return [defaulted(items, item, nulls=nulls) if isinstance(item, (dict, list)) else item for item in value]
     if not isinstance(value, dict):
         return value
-    result = {}
+    result = dict(value)
     for name, item in value.items():
-        child = child_schema(schema, name) if item is None else None
-        refused = child is not None and child.get("type") and not child.get("nullable")
-        if refused and child is not None and (not nulls or child.get("default") is not None):
-            continue
-        result[name] = item
+        if item is None and (child := child_schema(schema, name)) is not None:
+            refused = child.get("type") and not child.get("nullable")
+            if refused and (not nulls or child.get("default") is not None):
+                del result[name]
     for name, default in _defaults(schema):
         if name not in result:
             result[name] = structure.copied(default)
@@ -90,19 +102,22 @@ def _defaults(schema: Schema) -> tuple[tuple[str, Any], ...]:
     return tuple((name, default) for name, default in found if default is not None)
 
 
-def problems(schema: Schema, value: Any, path: str = "", *, skip: frozenset[str] = frozenset()) -> Iterator[Cause]:
-    """What is wrong with `value`; `skip` names members that somebody else checks."""
+def problems(
+    schema: Schema, value: Any, path: str = "", *, skip: frozenset[str] = frozenset(), old: Any = None
+) -> Iterator[Cause]:
+    """What is wrong with `value`; `skip` names members that somebody else checks, and those that are as in `old` pass."""
     if value is None and schema.get("nullable"):
         return
     wrong = _wrong_type(schema, value, path)
     if wrong is not None:
         yield wrong
         return
-    yield from _enum(schema, value, path)
+    if "enum" in schema:
+        yield from _enum(schema, value, path)
     if isinstance(value, str):
         yield from _string(schema, value, path)
     elif isinstance(value, dict):
-        yield from _object(schema, value, path, skip)
+        yield from _object(schema, value, path, skip, old)
     elif isinstance(value, list):
         yield from _list(schema, value, path)
     elif not isinstance(value, bool) and value is not None:
@@ -112,10 +127,7 @@ def problems(schema: Schema, value: Any, path: str = "", *, skip: frozenset[str]
 
 def json_type(value: Any) -> str:
     """The JSON name of a value's type."""
-    if isinstance(value, bool):
-        return "boolean"
-    names = {str: "string", int: "integer", float: "number", list: "array", dict: "object", type(None): "null"}
-    return names[type(value)]
+    return _JSON_TYPES[type(value)]
 
 
 def _wrong_type(schema: Schema, value: Any, path: str) -> Cause | None:
@@ -138,8 +150,8 @@ def _wrong_type(schema: Schema, value: Any, path: str) -> Cause | None:
 
 
 def _enum(schema: Schema, value: Any, path: str) -> Iterator[Cause]:
-    allowed = schema.get("enum")
-    if allowed is not None and not any(structure.same(value, item) for item in allowed):
+    allowed = schema["enum"]
+    if not any(structure.same(value, item) for item in allowed):
         names = ", ".join(json.dumps(item) for item in allowed)
         shown = json.dumps(value)
         yield Cause("FieldValueNotSupported", f"Unsupported value: {shown}: supported values: {names}", path)
@@ -203,7 +215,7 @@ def _number(schema: Schema, value: float, path: str) -> Iterator[Cause]:
         yield invalid_value(path, str(value), f"{path} in body should be a multiple of {step}")
 
 
-def _object(schema: Schema, value: Mapping[str, Any], path: str, skip: frozenset[str]) -> Iterator[Cause]:
+def _object(schema: Schema, value: Mapping[str, Any], path: str, skip: frozenset[str], old: Any) -> Iterator[Cause]:
     if len(value) > schema.get("maxProperties", len(value)):
         text = f"Too many: {len(value)}: must have at most {schema['maxProperties']} items"
         yield Cause("FieldValueTooMany", text, path)
@@ -213,10 +225,20 @@ def _object(schema: Schema, value: Mapping[str, Any], path: str, skip: frozenset
     for name in schema.get("required", ()):
         if name not in value and name not in skip:
             yield required(f"{path}.{name}" if path else name)
-    for name, item in value.items():
+    for name, item, before in _changed(value, old):
         child = child_schema(schema, name)
         if child is not None and name not in skip:
-            yield from problems(child, item, f"{path}.{name}" if path else name)
+            yield from problems(child, item, f"{path}.{name}" if path else name, old=before)
+
+
+def _changed(value: Mapping[str, Any], old: Any) -> list[tuple[str, Any, Any]]:
+    """The members that `old` lacks or has otherwise: name, value, and the old value."""
+    before = old if isinstance(old, dict) else {}
+    return [
+        (name, item, before.get(name))
+        for name, item in value.items()
+        if name not in before or not structure.same(item, before[name])
+    ]
 
 
 def _list(schema: Schema, value: list[Any], path: str) -> Iterator[Cause]:
@@ -230,13 +252,12 @@ def _list(schema: Schema, value: list[Any], path: str) -> Iterator[Cause]:
         yield from problems(schema.get("items", {}), item, f"{path}[{number}]")
 
 
-def duplicates(schema: Schema, value: Any, path: str = "") -> Iterator[Cause]:
-    """Items of sets and keyed lists that are there twice."""
+def duplicates(schema: Schema, value: Any, path: str = "", *, old: Any = None) -> Iterator[Cause]:
+    """Items of sets and keyed lists that are there twice; members that are as in `old` pass."""
     if isinstance(value, dict):
-        for name, item in value.items():
-            child = child_schema(schema, name)
-            if child is not None:
-                yield from duplicates(child, item, f"{path}.{name}" if path else name)
+        for name, item, before in _changed(value, old):
+            if isinstance(item, (dict, list)) and (child := child_schema(schema, name)) is not None:
+                yield from duplicates(child, item, f"{path}.{name}" if path else name, old=before)
         return
     if not isinstance(value, list):
         return

@@ -54,15 +54,13 @@ _GO_TYPES = {str: "string", bool: "bool", list: "[]interface {}", dict: "map[str
 
 def scalar_fits(scalar: str, value: Any) -> bool:
     """Whether a scalar of that type may hold the value."""
-    if isinstance(value, (Mapping, list)):
-        return False
     if scalar == "string":
         return isinstance(value, str)
     if scalar == "boolean":
         return isinstance(value, bool)
     if scalar in ("integer", "number"):
         return isinstance(value, (int, float)) and not isinstance(value, bool)
-    return True
+    return not isinstance(value, (Mapping, list))
 
 
 def _go_value(value: Any) -> str:
@@ -246,9 +244,9 @@ def _compare_forms(  # a value of one form became one of another: the members of
 
 def _compare_maps(shape: Shape, old: dict[str, Any], new: dict[str, Any], path: Path, result: Comparison) -> None:
     for name in (*old, *(name for name in new if name not in old)):
-        child = shape.child(name)
-        if child is not None:
-            _compare(child, old.get(name, _ABSENT), new.get(name, _ABSENT), (*path, f"f:{name}"), result)
+        before, after = old.get(name, _ABSENT), new.get(name, _ABSENT)
+        if before is not after and (child := shape.child(name)) is not None:
+            _compare(child, before, after, (*path, f"f:{name}"), result)
 
 
 def _compare_lists(shape: Shape, old: list[Any], new: list[Any], path: Path, result: Comparison) -> None:
@@ -266,19 +264,16 @@ def same(one: Any, other: Any) -> bool:
     """JSON equality: true is not 1."""
     if one is other:
         return True
-    if isinstance(one, bool) != isinstance(other, bool):
-        return False
     if one != other:
         return False
+    if not isinstance(one, (dict, list)):
+        return isinstance(one, bool) == isinstance(other, bool)
+    # Many times faster than the walk, which is left for members in another order, and for 1.0 beside 1.
+    if msgspec.json.encode(one) == msgspec.json.encode(other):
+        return True
     if isinstance(one, dict):
-        for key, item in one.items():
-            if not (isinstance(item, str) or same(item, other[key])):
-                return False
-    elif isinstance(one, list):
-        for mine, theirs in zip(one, other, strict=True):
-            if not (isinstance(mine, str) or same(mine, theirs)):
-                return False
-    return True
+        return all(same(item, other[key]) for key, item in one.items())
+    return all(map(same, one, other))
 
 
 def named_members(shape: Shape, paths: FieldSet) -> FieldSet:

@@ -45,7 +45,7 @@ from tests.doubles.apiserver.cel import Rules
 from tests.doubles.apiserver.patches import json_patched, merge_patched
 from tests.doubles.apiserver.request import APPLY, JSON_PATCH, MERGE, body_of
 from tests.doubles.apiserver.resources import Resource, builtin_resources
-from tests.doubles.apiserver.shapes import METADATA, MissingKey, Shape
+from tests.doubles.apiserver.shapes import MissingKey
 from tests.doubles.apiserver.store import Collection, Key, Store
 from tests.doubles.apiserver.structure import copied
 
@@ -231,7 +231,8 @@ class Writes:
             result, unknown = builtin.normal(resource.shape, tree)
             return result, unknown
         result, unknown = structural.pruned(resource.schema, tree, top=True)
-        shape = Shape({"$ref": METADATA}, resource.shape.types)
+        shape = resource.shape.child("metadata")
+        assert shape is not None
         result["metadata"], lost = builtin.normal(shape, tree.get("metadata") or {}, "metadata")
         return result, [*lost, *unknown]
 
