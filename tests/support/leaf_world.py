@@ -38,6 +38,9 @@ OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 ODD = "17.15.01.0.1000.1700000000"
 REBOOT_S = 300.0
 POLL_S = 60.0
+QUIET_S = 720.0
+"""After so long without a write every wait of the worker for a device to stand still is over."""
+LONGEST_PAUSE_S = 900.0
 POD = "network-management-1"
 
 
@@ -204,13 +207,20 @@ class LeafWorld(AdmissionWorld):
             return await self.lifecycle.step(access, namespace=NAMESPACE, name=leaf or self.target(name).child_name)
 
     async def run(self, name: str = "edge-1", *, leaf: str = "", hours: float = 4.0) -> None:
-        """Step until the worker has nothing left to do, or the hours are over."""
+        """Step until the worker has nothing left to do, or the hours are over.
+
+        A worker whose looks have changed nothing for long looks less and less often, and once more just before the end.
+        """
         until_s = self.clock.now_s + hours * 3600
+        version, written_s = self.api.store.version, self.clock.now_s
         while self.clock.now_s < until_s:
             wait_s = await self.step(name, leaf)
             if wait_s is None:
                 return
-            self.clock.now_s += wait_s
+            if version != self.api.store.version:
+                version, written_s = self.api.store.version, self.clock.now_s
+            idle_s = self.clock.now_s - written_s - QUIET_S
+            self.clock.now_s += max(wait_s, min(2 * idle_s, LONGEST_PAUSE_S, until_s - wait_s - self.clock.now_s))
 
     def restart(self) -> None:
         """The process is gone; another one takes over its journal and its spool."""
