@@ -6,18 +6,18 @@ once, never a second proposal for one purpose, never a write to anything but our
 
 import os
 from collections.abc import Callable
-from functools import lru_cache
 
 import pytest
 
 from gitops_ctl.cni.worker import unit
-from gitops_ctl.talos import machineconfig, pending
-from gitops_ctl.talos.configdocuments import split_documents
 from tests.support.simulation_counts import RUNS
 from tests.support.simulation_faults import Kind
 from tests.support.simulation_search import Search
 from tests.support.switch_scripted import scripted_target
 from tests.support.switch_stories import STORIES, Story, doubled, end_of, explorer_of, to_enabled, to_replaced
+from tests.support.talos_read_once import read_once
+
+__all__ = ["read_once"]
 
 pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
 
@@ -43,14 +43,6 @@ def explorer(request: pytest.FixtureRequest) -> Callable[[Story], Search]:
 @pytest.fixture(autouse=True)
 def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(unit, "Target", scripted_target)
-
-
-@pytest.fixture(autouse=True)
-def _read_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    """The few configurations of simulated machines are taken apart once, not at every look of thousands of workers."""
-    known = lru_cache(split_documents)
-    for module in (machineconfig, pending):
-        monkeypatch.setattr(module, "split_documents", known)
 
 
 @every_story

@@ -18,7 +18,7 @@ from typing import Any
 import pytest
 import yaml
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, CISCO_GROUP, OPS_GROUP
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -405,10 +405,10 @@ async def sync_site(control_plane: Any, kube_admin: KubeClient, namespace: str, 
 
 
 @asynccontextmanager
-async def fake_bench(server: FakeApiServer, folder: Path, *, devices: bool = False) -> AsyncIterator[Bench]:
+async def fake_bench(server: FakeApiServer, folder: Path, *, domains: Sequence[str] = ()) -> AsyncIterator[Bench]:
     """The same tenant on the double, whose store the test can look into, snapshot and restore.
 
-    `devices`: with the large definitions of devices and rollouts too.
+    `domains`: the groups among `DOMAINS` whose definitions are there too.
     """
     async with AsyncExitStack() as stack:
         config = ClusterConfig(server.url)
@@ -417,5 +417,4 @@ async def fake_bench(server: FakeApiServer, folder: Path, *, devices: bool = Fal
         for name in ("lab", "kube-system"):
             if await admin.find(f"/api/v1/namespaces/{name}") is None:
                 await admin.create("/api/v1/namespaces", {"metadata": {"name": name}})
-        but = frozenset() if devices else frozenset({CISCO_GROUP, OPS_GROUP})
-        yield await stack.enter_async_context(bench(admin, manager, "lab", folder, but=but))
+        yield await stack.enter_async_context(bench(admin, manager, "lab", folder, but=DOMAINS.difference(domains)))

@@ -4,6 +4,7 @@ In scope: rendering without a cluster.  That the API server enforces the policie
 """
 
 import json
+from functools import cache
 from typing import Any
 
 import helm_python
@@ -69,14 +70,26 @@ def the(objects: list[dict[str, Any]], kind: str, name: str) -> dict[str, Any]:
     return found[0]
 
 
+@cache
+def rendered(values: str) -> str:
+    return json.dumps(chart_objects(VALUES[values]))
+
+
+@cache
+def validate(text: str) -> None:
+    """Once for each object: most are the same whatever the values, and the validator reads its schemas anew each time."""
+    kubernetes_validate.validate(json.loads(text), "1.36", strict=True)
+
+
 @pytest.fixture(params=VALUES, name="objects")
 def _objects(request: pytest.FixtureRequest) -> list[dict[str, Any]]:
-    return chart_objects(VALUES[request.param])
+    objects: list[dict[str, Any]] = json.loads(rendered(request.param))
+    return objects
 
 
 def test_every_object_is_valid(objects):
     for tree in objects:
-        kubernetes_validate.validate(tree, "1.36", strict=True)
+        validate(json.dumps(tree))
 
 
 def test_the_chart_passes_the_linter():

@@ -17,6 +17,7 @@ from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from tests.support.kube_clock import SteppedClock
 from tests.support.talos_configs import KEY, SECRET, machine_config
+from tests.support.talos_read_once import read_once
 from tests.support.target_cluster_fakes import (
     CLUSTER,
     CLUSTER_PATH,
@@ -26,6 +27,8 @@ from tests.support.target_cluster_fakes import (
     OPERATION_PATH,
     WorkerWorld,
 )
+
+__all__ = ["read_once"]
 
 LOOK = {"id": "replaced/1-preflight/north#1", "action": "observe", "mode": "replaced"}
 PROBE = {"id": "replaced/7-probe/north#2", "action": "probe-service", "mode": "replaced"}

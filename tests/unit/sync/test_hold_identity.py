@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
 from gitops_ctl.cli.comparison import Action, Item
 from gitops_ctl.cli.connection import Target
 from gitops_ctl.cli.diff import Wish, compared_by
@@ -19,7 +20,7 @@ pytestmark = pytest.mark.simulation
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[Bench]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path, devices=True) as made:
+    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
         await made.sync()
         introduced(made, "/spec/plan", AUTHOR, verb="plan")
         yield made

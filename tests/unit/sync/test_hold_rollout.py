@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 import gitops_ctl.cli.rollout.rules  # noqa: F401 - registers what is tried here
+from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api_devices import a_lock
 from tests.support.api_rollouts import OTHER_DIGEST, a_control, a_device, a_frozen_plan, an_approval
@@ -21,7 +22,7 @@ pytestmark = pytest.mark.simulation
 
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[Bench]:
-    async with FakeApiServer() as server, fake_bench(server, tmp_path, devices=True) as made:
+    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(CISCO_GROUP, OPS_GROUP)) as made:
         await made.sync()
         introduced(made, "/spec/plan", AUTHOR, verb="plan")
         yield made

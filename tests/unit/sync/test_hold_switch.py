@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 import gitops_ctl.cni.holds  # noqa: F401 - registers what is tried here
-from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
+from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ICHOR_GROUP
 from gitops_ctl.core.ids import ObjectId
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.api_talos import a_cluster
@@ -29,7 +29,7 @@ POINTER = "/metadata/annotations/ichor.maesh.dev~1confirm-kube-proxy-switch"
 @pytest.fixture
 async def site(tmp_path: Path) -> AsyncIterator[Bench]:
     """A tenant with one cluster in mode `enabled`, applied from Git."""
-    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+    async with FakeApiServer() as server, fake_bench(server, tmp_path, domains=(ICHOR_GROUP,)) as made:
         made.push({"north.yaml": cluster(made, "enabled"), **made.config_maps(1)})
         await made.sync()
         await made.until_ready()

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import WORKER_GROUP
 from gitops_ctl.cli.topology.rules import register_scheduling
 from gitops_ctl.scheduling.options import Options
 from tests.doubles.apiserver import FakeApiServer, Request
@@ -38,7 +39,7 @@ async def server() -> AsyncIterator[FakeApiServer]:
 @pytest.fixture
 async def site(server: FakeApiServer, tmp_path: Path) -> AsyncIterator[Bench]:
     """A tenant with a running room."""
-    async with fake_bench(server, tmp_path) as made:
+    async with fake_bench(server, tmp_path, domains=(WORKER_GROUP,)) as made:
         await made.sync(targetNamespace="lab")
         yield made
 
