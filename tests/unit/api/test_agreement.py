@@ -220,7 +220,7 @@ def test_a_full_object_is_accepted_by_both(kind: str):
 
 
 @given(data=st.data())
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 def test_what_is_parsed_is_written_back_and_parsed_again_equal(data: st.DataObject):
     kind = data.draw(st.sampled_from(sorted(FULL)))
     tree = data.draw(altered(kind))

@@ -22,12 +22,6 @@ PLACES = {
     for model in ALL_KINDS
 }
 FULL = full_objects()
-VIOLATIONS = [
-    (kind, broken)
-    for kind, crd in CRDS.items()
-    if kind not in LARGE
-    for broken in violations(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"], FULL[kind])  # type: ignore[index,call-overload,arg-type]
-]
 
 
 @pytest.fixture(scope="module")
@@ -86,11 +80,19 @@ def test_an_object_with_every_member_is_accepted(api: ApiServer, kind: str) -> N
     assert says(api, FULL[kind]) == ""
 
 
-@pytest.mark.parametrize(
-    ("kind", "broken"), VIOLATIONS, ids=[f"{kind} {broken.path} {broken.keyword}" for kind, broken in VIOLATIONS]
-)
-def test_every_keyword_holds(api: ApiServer, kind: str, broken: Violation) -> None:
-    tree = broken.tree if broken.path.startswith("status") else {k: v for k, v in broken.tree.items() if k != "status"}
-    answer = says(api, tree)
-    assert answer.startswith(("422", "400")), answer or "accepted"
-    assert broken.path.split("[")[0] in answer
+@pytest.mark.parametrize("stride", [5, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
+@pytest.mark.parametrize("kind", [kind for kind in CRDS if kind not in LARGE])
+def test_every_keyword_holds(api: ApiServer, kind: str, stride: int) -> None:
+    """The sample has each keyword of the kind, at every fifth of its places."""
+    crd: Any = CRDS[kind]
+    places: dict[str, list[Violation]] = {}
+    for broken in violations(crd["spec"]["versions"][0]["schema"]["openAPIV3Schema"], FULL[kind]):
+        places.setdefault(broken.keyword, []).append(broken)
+    assert places
+    for broken in (one for found in places.values() for one in found[::stride]):
+        tree = (
+            broken.tree if broken.path.startswith("status") else {k: v for k, v in broken.tree.items() if k != "status"}
+        )
+        answer = says(api, tree)
+        assert answer.startswith(("422", "400")), f"{broken.path} {broken.keyword}: {answer or 'accepted'}"
+        assert broken.path.split("[")[0] in answer, broken.keyword

@@ -20,6 +20,7 @@ from gitops_ctl.kube.answers import Forbidden, Gone, KindNotServed
 from gitops_ctl.kube.cache import Change
 from gitops_ctl.kube.informer import Informer
 from gitops_ctl.kube.transport import KubeClient, Listed, StreamSilent, WatchEvent
+from tests.support.examples import examples
 from tests.support.kube_clock import JumpingClock
 from tests.support.kube_informer import CONFIG_MAPS, an_object
 
@@ -126,7 +127,7 @@ class Store:
 
 
 @pytest.mark.property
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(steps, faults)
 def test_H09_the_cache_becomes_the_store_whatever_happens_on_the_way(script: list[Step], trouble: list[str]) -> None:
     asyncio.run(_converges(Store(script=list(trouble), steps=list(script))))

@@ -11,6 +11,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from gitops_ctl.kube.lease import LeadershipLost, LeaseStep, LeaseTiming, SeenRecord, lease_step, micro_time
+from tests.support.examples import examples
 from tests.support.kube_clock import JumpingClock
 from tests.support.kube_lease import LeaseStore, Process, pass_time
 
@@ -223,7 +224,7 @@ ACTIONS = st.tuples(
 
 
 @pytest.mark.property
-@settings(max_examples=60, deadline=None)
+@settings(max_examples=examples(60), deadline=None)
 @given(
     st.lists(ACTIONS, max_size=10),
     st.floats(min_value=0.9, max_value=1.1),

@@ -9,6 +9,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, precondition, rule
 
 from gitops_ctl.kube.workqueue import Lane, TokenBucket, WorkQueue
+from tests.support.examples import examples
 
 
 def drain(queue: WorkQueue[str], *, now_s: float) -> list[str]:
@@ -208,7 +209,7 @@ class QueueMachine(RuleBasedStateMachine):
         assert sorted(drain(self.queue, now_s=self.now_s + 1000)) == sorted(left)
 
 
-QueueMachine.TestCase.settings = settings(max_examples=150, stateful_step_count=40, deadline=None)
+QueueMachine.TestCase.settings = settings(max_examples=examples(150), stateful_step_count=40, deadline=None)
 
 
 @pytest.mark.property

@@ -20,6 +20,7 @@ from gitops_ctl.rollout.campaign.control import (
 )
 from gitops_ctl.rollout.plan.campaign_state import Control
 from gitops_ctl.trust.provenance import Introduced
+from tests.support.examples import examples
 
 NOW = datetime(2026, 11, 2, 12, 0, tzinfo=UTC)
 BY = Introduced("c0ffee", "network-operator", "control", "gitops-ctl:network-operator", NOW, NOW)
@@ -100,7 +101,7 @@ def test_before_a_revision_was_looked_at_a_stop_counts_and_a_resume_waits():
 controls = st.builds(Control, st.integers(0, 3), st.booleans(), st.booleans())
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @pytest.mark.property
 @given(controls, controls)
 def test_without_git_nothing_is_ever_loosened(live, before):

@@ -13,6 +13,7 @@ from gitops_ctl.scheduling.migration import Desired, Unsettled, decide
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.scheduling.queue import EMPTY_HOLD, PHASE, SAVED_POLICY, WANTED_POLICY, Managed, Queue, Usage, quotas_of
 from gitops_ctl.scheduling.queue_plan import Refusal
+from tests.support.examples import examples
 from tests.support.scheduling_queue import NOW, TAS, plan
 
 pytestmark = pytest.mark.property
@@ -154,7 +155,7 @@ def fresh(options):
 STARTS = st.sampled_from([fresh, serving])
 
 
-@settings(max_examples=150, deadline=None)
+@settings(max_examples=examples(150), deadline=None)
 @given(STARTS, OPTIONS, EVENTS)
 def test_nothing_is_switched_or_released_over_a_reservation_and_no_empty_queue_is_open(start, options, events):
     world = start(options)
@@ -162,7 +163,7 @@ def test_nothing_is_switched_or_released_over_a_reservation_and_no_empty_queue_i
         world.event(name, value)
 
 
-@settings(max_examples=150, deadline=None)
+@settings(max_examples=examples(150), deadline=None)
 @given(STARTS, OPTIONS, EVENTS, PLANS)
 def test_from_every_state_the_queue_reaches_its_plan_and_then_writes_nothing(start, options, events, last):
     world = start(options)
@@ -180,7 +181,7 @@ def test_from_every_state_the_queue_reaches_its_plan_and_then_writes_nothing(sta
     assert PHASE not in world.managed.marks or (not last.groups and world.managed.policy == "HoldAndDrain")
 
 
-@settings(max_examples=150, deadline=None)
+@settings(max_examples=examples(150), deadline=None)
 @given(OPTIONS, st.lists(OWN_EVENTS, max_size=40), st.booleans())
 def test_a_hold_of_an_administrator_survives_every_path(options, events, empty):
     world = World(
@@ -192,7 +193,7 @@ def test_a_hold_of_an_administrator_survives_every_path(options, events, empty):
         assert held or (world.managed.policy, world.managed.marks.get(SAVED_POLICY)) == ("HoldAndDrain", "Hold")
 
 
-@settings(max_examples=150, deadline=None)
+@settings(max_examples=examples(150), deadline=None)
 @given(STARTS, st.lists(OWN_EVENTS, max_size=40), PLANS.filter(lambda one: one.groups))
 def test_the_policy_of_git_comes_through_in_the_end_when_nobody_else_edits(start, events, last):
     world = start(Options())

@@ -31,6 +31,7 @@ from gitops_ctl.scheduling.queue import (
     quotas_of,
 )
 from gitops_ctl.scheduling.queue_plan import Plan, World, plan_queue, pool_nodes
+from tests.support.examples import examples
 from tests.support.scheduling_queue import NOW, plan
 
 pytestmark = pytest.mark.property
@@ -91,7 +92,7 @@ def edited(flavors, edits):
     return tuple(found)
 
 
-@settings(max_examples=200, deadline=None)
+@settings(max_examples=examples(200), deadline=None)
 @given(NODES, NODES, EDITS)
 def test_whatever_the_flavors_say_a_plan_is_whole_disjoint_and_counts_its_nodes(nodes, then, edits):
     queue = Queue.of({"metadata": {"name": "q", "uid": "u", "labels": POOL}})
@@ -145,7 +146,7 @@ def observed(managed, *, wanted, reserved=frozenset()):
     return Queue("q", "uid", "7", {}, {WANTED_POLICY: wanted, **managed.marks}, False, managed, usage)
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(STATES, PLANS, OPTIONS, st.sampled_from(["None", "Hold", "HoldAndDrain", "nonsense"]))
 def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_for(managed, due, options, wanted):
     for _ in range(12):
@@ -168,7 +169,7 @@ def test_from_any_annotations_the_machine_comes_to_rest_or_says_what_it_waits_fo
         assert found.requeue_s is not None
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(STATES, PLANS, OPTIONS, st.sets(st.sampled_from(["a", "b"])))
 def test_while_something_is_reserved_in_it_no_flavor_leaves_a_queue(managed, due, options, busy):
     reserved = frozenset(busy) & quotas_of(managed.groups).keys()
@@ -186,7 +187,7 @@ THEIRS = {
 }
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=examples(300), deadline=None)
 @given(NODES, EDITS, MARKS, OPTIONS, st.sampled_from(["", "None", "Hold", "HoldAndDrain"]))
 def test_groups_of_somebody_else_stay_whatever_nodes_and_flavors_there_are(nodes, edits, marks, options, policy):
     marks = {key: value for key, value in marks.items() if key not in (TAS_QUEUE, PHASE)}
@@ -207,7 +208,7 @@ def test_groups_of_somebody_else_stay_whatever_nodes_and_flavors_there_are(nodes
     assert found.write is None
 
 
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=examples(100), deadline=None)
 @given(STATES, STATES)
 def test_one_apply_carries_the_whole_set_of_one_object_and_the_version_that_was_read(before, after):
     queue = replace(observed(before, wanted="None"), resource_version="41")

@@ -344,8 +344,9 @@ async def test_a_text_as_revision_is_cut_to_what_a_status_holds(bench):
     assert len(bench.status()["lastSuccessfulRevision"]) == 1024
 
 
-async def test_a_large_snapshot_is_judged_beside_the_event_loop(bench):
-    names = [f"gpu-{number:04}" for number in range(1200)]
+@pytest.mark.parametrize("count", [600, pytest.param(1200, marks=pytest.mark.soak)])
+async def test_a_large_snapshot_is_judged_beside_the_event_loop(bench, count):
+    names = [f"gpu-{number:04}" for number in range(count)]
     for name in names:
         await bench.node(name)
     nodes = {name: {REGION: "north", ZONE: "hall7", RACK: f"r{number // 16}"} for number, name in enumerate(names)}
@@ -353,7 +354,7 @@ async def test_a_large_snapshot_is_judged_beside_the_event_loop(bench):
     await bench.config_map(snapshot(nodes))
     await bench.source(levels=(REGION, ZONE, RACK))
     await bench.look()
-    assert bench.status()["mutatedNodes"] == len(bench.features) == 1200
+    assert bench.status()["mutatedNodes"] == len(bench.features) == count
 
 
 def test_the_source_of_the_how_to_has_no_problems():

@@ -77,8 +77,9 @@ def test_a_cycle_holds_its_members_by_name_and_those_that_wait_for_it() -> None:
     assert not state.complete
 
 
-def test_thousands_of_objects_in_a_cycle_or_in_a_chain_are_ordered_at_once() -> None:
-    many = 4000
+@pytest.mark.parametrize("many", [1200, pytest.param(4000, marks=pytest.mark.soak)])
+def test_thousands_of_objects_in_a_cycle_or_in_a_chain_are_ordered_at_once(many: int) -> None:
+    """Either is longer than Python lets a recursion be."""
     after = "gitops-ctl.dev/depends-on"
     text = "".join(
         config_map(f"round-{place}", annotations={after: f"ConfigMap/lab/round-{(place + 1) % many}"})
@@ -88,8 +89,8 @@ def test_thousands_of_objects_in_a_cycle_or_in_a_chain_are_ordered_at_once() -> 
     state = state_of(text)
     held = {item.id.name: item for item in state.held}
     assert len(held) == many
-    first = ", ".join(f"ConfigMap/lab/round-{place}" for place in (3999, 0, 1, 2, 3, 4, 5, 6, 7, 8))
-    assert held["round-3999"].message == f"depends on itself: {first} and 3991 more"
+    first = ", ".join(f"ConfigMap/lab/round-{place}" for place in (many - 1, 0, 1, 2, 3, 4, 5, 6, 7, 8))
+    assert held[f"round-{many - 1}"].message == f"depends on itself: {first} and {many - 9} more"
     waves = in_waves(state.objects).waves
     assert [item.id.name for wave in waves for item in wave] == [f"chain-{place}" for place in range(many, -1, -1)]
 

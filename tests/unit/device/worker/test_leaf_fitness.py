@@ -124,8 +124,15 @@ def come_to_rest(device):
     device.update(operation=None, autoAbort=None, pending="")
 
 
-@pytest.mark.parametrize("disturb", [begin_an_operation, arm_the_timer, stage_another_version])
-@pytest.mark.parametrize(("layout", "installs"), [("single", 1), ("individual", 1), ("individual", 2)])
+@pytest.mark.parametrize(
+    ("disturb", "layout", "installs"),
+    [
+        # Every day each disturbance and each moment, once.
+        pytest.param(disturb, *moment, marks=() if row == column else pytest.mark.soak)
+        for row, disturb in enumerate([begin_an_operation, arm_the_timer, stage_another_version])
+        for column, moment in enumerate([("single", 1), ("individual", 1), ("individual", 2)])
+    ],
+)
 async def test_what_somebody_else_began_after_an_install_holds_back_the_next_request(build, disturb, layout, installs):
     world = build(layout=layout)
     await world.grant()

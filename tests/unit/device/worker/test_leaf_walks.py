@@ -87,7 +87,7 @@ def assert_ended(world, wanted):
         assert (settled["status"], world.maintenance.held) == ("True", "")
 
 
-@pytest.mark.parametrize("stride", [5, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
+@pytest.mark.parametrize("stride", [7, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
 @pytest.mark.parametrize("name", STORIES)
 async def test_a_death_after_anything_that_stays_sends_nothing_twice(tmp_path, name, stride):
     story = STORIES[name]
