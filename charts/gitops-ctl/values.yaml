@@ -45,6 +45,8 @@ informers:
     resources: [horizontalpodautoscalers]
   - group: batch
     resources: [cronjobs, jobs]
+  - group: kueue.x-k8s.io
+    resources: [localqueues]
   - group: networking.k8s.io
     resources: [ingresses, networkpolicies]
   - group: policy

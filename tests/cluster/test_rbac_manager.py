@@ -62,6 +62,7 @@ def everything_that_is_watched() -> str:
                 }
             },
         ),
+        ("kueue.x-k8s.io/v1beta2", "LocalQueue", {"spec": {"clusterQueue": "x"}}),
         ("networking.k8s.io/v1", "NetworkPolicy", {"spec": {"podSelector": {}}}),
         (
             "networking.k8s.io/v1",

@@ -180,7 +180,8 @@ async def managed(
             await _until_rights_hold(admin, namespace)
             whole = AuditLog(plane.audit)
             yield made
-            assert _denied_in(whole, namespace) == []
+            refused = _denied_in(whole, namespace)
+            assert not refused, refused
         finally:
             for process in made.processes:
                 process.end()
