@@ -86,6 +86,7 @@ async def test_H14_sigterm_in_the_middle_of_an_apply_records_what_was_done_and_r
     commit = await signal_in_the_apply(managed, first, signal.SIGTERM, size=size, after=5)
     assert await first.ended() == 0
     done = await applied(managed)
+    assert len(done) < size, "the signal came in the middle"
     assert await recorded(managed) == done
     assert await managed.holder() == ""
     await managed.start("second")
@@ -130,6 +131,7 @@ async def test_promise_07_sigkill_in_the_middle_of_an_apply_loses_nothing(
     commit = await signal_in_the_apply(managed, first, signal.SIGKILL, size=size, after=after)
     assert await first.ended() == -signal.SIGKILL
     done = await applied(managed)
+    assert len(done) < size, "the signal came in the middle"
     await managed.start("second", lease_s=4.0)
     await managed.tenant.until_applied(commit)
     now = await applied(managed)

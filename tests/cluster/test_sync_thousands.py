@@ -6,8 +6,12 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.local.controlplane import Options
+from gitops_ctl.sync.inventory import InventoryStore, Record, Unit
+from gitops_ctl.sync.model import Entry
 from tests.support.cluster import ControlPlaneHandle
+from tests.support.sync import OWNER
 from tests.support.sync_cluster import DEEP, Bench, document, sync_site, until
 from tests.support.topology_plane import started_plane, stopped_plane
 
@@ -100,3 +104,11 @@ async def test_H03_H07_R13_R14_thousands_of_objects_end_and_their_record_is_in_s
     await site.until_ready(timeout_s=60)
     assert site.manager.calls["apply", "configmaps"] == 1
     assert site.manager.calls["update", "inventories"] == 1
+
+
+async def test_R13_the_server_takes_a_shard_with_as_many_entries_as_one_may_have(site: Bench) -> None:
+    names = [ObjectId("", "ConfigMap", site.namespace, f"n{number:04}") for number in range(2001)]
+    wanted = {name: Entry(name, "v1", "uid", "", "", "a.yaml") for name in names}
+    store = InventoryStore(site.admin, Unit(site.namespace, "full", "uid", OWNER))
+    saved = await store.save(Record(), wanted)
+    assert [len(shard.entries) for shard in saved.shards] == [2000, 1]

@@ -89,7 +89,7 @@ def test_promise_05_the_manager_connects_to_no_machine_and_not_to_the_target(tol
     target = told.demo.system("target")["url"].removeprefix("https://")
     own = told.demo.system("management")["url"].removeprefix("https://")
     watch = told.watch
-    assert watch.samples > 100
+    assert watch.samples > 200
     assert own in watch.manager, "the samples see the connections of the manager"
     assert not watch.manager & {target, *talos}
     assert not [remote for remote in watch.manager if remote.startswith("127.96.")]

@@ -25,7 +25,7 @@ pytestmark = [
 
 @dataclass(frozen=True)
 class Fleet:
-    """How a demo is started, its switches, those of the risk group, and what it calls them."""
+    """How a demo is started, its switches, those of the risk group, and their number in a word."""
 
     options: tuple[str, ...]
     switches: str
@@ -33,11 +33,11 @@ class Fleet:
     called: str
 
 
-SMALL = Fleet(("--small",), "a1 a2 a3 b1 b3", "a3 b3", "five switches in two zones")
-WHOLE = Fleet((), "a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4", "twelve switches in three zones")
+SMALL = Fleet(("--small",), "a1 a2 b1 b3 c3", "b3 c3", "five")
+WHOLE = Fleet((), "a1 a2 a3 a4 b1 b2 b3 b4 c1 c2 c3 c4", "a3 a4 b3 b4 c3 c4", "twelve")
 
 STORY = (
-    "1. Git describes {called}",
+    "1. Git describes {called} switches in three zones",
     "every switch is healthy",
     "{count} devices to 17.18.03 by Reload: 2 canaries first, then {rest} more after a resume.",
     "the plan is frozen",

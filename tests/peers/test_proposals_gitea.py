@@ -92,6 +92,9 @@ async def test_P09_a_branch_that_a_person_forced_is_left_alone(desk: GiteaDesk):
     person = desk.repo.push(status["branch"], {"mine.yaml": "a: 1\n"}, base="main", user="network-author")
     await desk.woken_until("ModifiedByOthers")
     await desk.ask(changes=(SWITCH, PORT))
+    await desk.woken_until_it(
+        lambda it: it["status"]["observedGeneration"] == it["metadata"]["generation"], what="seen"
+    )
     await desk.woken_until("ModifiedByOthers")
     assert desk.repo.tip(status["branch"]) == person
     comments = desk.repo.api("GET", f"/issues/{status['number']}/comments").body

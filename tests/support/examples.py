@@ -7,4 +7,9 @@ RANDOM = "random"
 
 def examples(full: int) -> int:
     """`full`, or a quarter of it; asked when a test module is imported, after the profile is chosen."""
-    return full if settings.get_current_profile_name() == RANDOM else full // 4
+    return full if is_full_size() else full // 4
+
+
+def is_full_size() -> bool:
+    """Whether this is a run of `make soak`."""
+    return settings.get_current_profile_name() == RANDOM

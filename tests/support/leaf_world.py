@@ -28,6 +28,7 @@ from tests.doubles.apiserver.direct import Side, direct_client
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
 from tests.support.admission_world import LEAVES, NODES, AdmissionWorld, granted
+from tests.support.examples import is_full_size
 from tests.support.kube_clock import JumpingClock
 from tests.support.ledger_bench import Faults
 from tests.support.rollout_planning import NAMESPACE, REVISION
@@ -209,7 +210,8 @@ class LeafWorld(AdmissionWorld):
     async def run(self, name: str = "edge-1", *, leaf: str = "", hours: float = 4.0) -> None:
         """Step until the worker has nothing left to do, or the hours are over.
 
-        A worker whose looks have changed nothing for long looks less and less often, and once more just before the end.
+        Every day, a worker whose looks have changed nothing for long looks less and less often, and once more just before the end;
+        in `make soak` it keeps its own pace.
         """
         until_s = self.clock.now_s + hours * 3600
         version, written_s = self.api.store.version, self.clock.now_s
@@ -219,7 +221,7 @@ class LeafWorld(AdmissionWorld):
                 return
             if version != self.api.store.version:
                 version, written_s = self.api.store.version, self.clock.now_s
-            idle_s = self.clock.now_s - written_s - QUIET_S
+            idle_s = 0.0 if is_full_size() else self.clock.now_s - written_s - QUIET_S
             self.clock.now_s += max(wait_s, min(2 * idle_s, LONGEST_PAUSE_S, until_s - wait_s - self.clock.now_s))
 
     def restart(self) -> None:

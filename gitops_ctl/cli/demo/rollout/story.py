@@ -21,8 +21,7 @@ from gitops_ctl.fleet.node import node_of
 from gitops_ctl.rollout.proposals.wanted import APPROVAL
 
 _CANARIES: Final = ("access-a1", "access-b1")
-_IN_WORDS: Final = {12: ("twelve", "three"), 5: ("five", "two")}
-"""Switches and zones of the two fleets."""
+_IN_WORDS: Final = {12: "twelve", 5: "five"}
 
 
 class RolloutStory:
@@ -34,9 +33,9 @@ class RolloutStory:
         self._calls_before: Mapping[str, int] = {}
 
     def __iter__(self) -> Iterator[Step]:
-        count, zones = _IN_WORDS[len(self._world.switches.ports)]
+        count = _IN_WORDS[len(self._world.switches.ports)]
         yield (
-            f"Git describes {count} switches in {zones} zones; each gets its Node and is found healthy",
+            f"Git describes {count} switches in three zones; each gets its Node and is found healthy",
             self.described,
         )
         yield f"A network author asks for version {FIRST.version}, by a signed commit", self.asked

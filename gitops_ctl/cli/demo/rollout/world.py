@@ -33,8 +33,8 @@ from gitops_ctl.local.talosmachines import find_checkout
 
 FAILING: Final = "access-a2"
 """The switch that does not boot the second image."""
-FEW: Final = ("access-a1", "access-a2", "access-a3", "access-b1", "access-b3")
-"""The fewest that tell the same story: the canaries, the one that fails, and two of the risk group in different zones."""
+FEW: Final = ("access-a1", "access-a2", "access-b1", "access-b3", "access-c3")
+"""The fewest that tell the same story: the canaries, the one that fails, and two of the risk group that only it keeps apart."""
 _NODE: Final = "host-1"
 _ALLOW: Final = "--image-source-allow=127.0.0.0/8"
 _MANAGER: Final = ("--managed-topology", "--worker-image=gitops-ctl:demo", _ALLOW)
