@@ -204,11 +204,12 @@ def _of_cluster(kubeconfig: Path | None, context: str | None) -> tuple[Nodes | N
     # A cluster is asked by this option alone, and its client takes longer to load than a run takes.
     from gitops_ctl.cli.connection import Target, connected, run_async  # noqa: PLC0415
     from gitops_ctl.cli.output import say  # noqa: PLC0415
+    from gitops_ctl.kube.transport import PAGE_SIZE  # noqa: PLC0415
 
     async def read() -> tuple[Nodes | None, tuple[JsonObject, ...]]:
         found: dict[str, Sequence[JsonObject]] = {}
         async with connected(Target(kubeconfig, context, "")) as client:
-            for path, size in ((_NODES, 500), (_CRDS, _CRDS_A_PAGE)):
+            for path, size in ((_NODES, PAGE_SIZE), (_CRDS, _CRDS_A_PAGE)):
                 try:
                     found[path] = (await client.collect(path, keep=_without_status, page_size=size)).items
                 except Forbidden as error:

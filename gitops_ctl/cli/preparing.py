@@ -4,14 +4,11 @@ Nothing is committed and nothing is sent: signing belongs to the person's own Gi
 """
 
 import difflib
-import fcntl
 import io
-import os
 import shlex
 import stat
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -22,6 +19,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
+from gitops_ctl.core.turns import turn_at
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.splice import ABSENT, Edit, SpliceRefused, documents_in, splice, value_in
 
@@ -168,7 +166,7 @@ def replace_file(file: Path, data: bytes, *, before: bytes) -> None:
     """
     file.parent.mkdir(parents=True, exist_ok=True)
     try:
-        with tempfile.TemporaryDirectory(prefix=".prepared-", dir=file.parent) as folder, _turn_in(file.parent):
+        with tempfile.TemporaryDirectory(prefix=".prepared-", dir=file.parent) as folder, turn_at(file.parent):
             temporary = Path(folder) / "file"
             temporary.write_bytes(data)
             if (plain_file(file) if file.exists() else b"") != before:
@@ -179,18 +177,6 @@ def replace_file(file: Path, data: bytes, *, before: bytes) -> None:
             temporary.replace(file)
     except OSError as error:
         raise OSError(error.errno, error.strerror, str(file)) from error
-
-
-@contextmanager
-def _turn_in(folder: Path) -> Iterator[None]:
-    """One command at a time compares and replaces in a folder, where its file system has locks."""
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        with suppress(OSError):
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(descriptor)
 
 
 def difference(file: str, *, before: bytes, after: bytes) -> Iterator[str]:

@@ -9,15 +9,14 @@ and shows what is being built.
 """
 
 import asyncio
-import fcntl
 import gc
 import io
 import os
 import signal
 import sys
 import tempfile
-from collections.abc import Callable, Coroutine, Generator, Iterator
-from contextlib import contextmanager, nullcontext, suppress
+from collections.abc import Callable, Coroutine, Generator
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass
 from functools import cache, cached_property
 from pathlib import Path
@@ -27,6 +26,7 @@ import pytest
 from xdist.scheduler import LoadFileScheduling
 
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.turns import turn_at
 from gitops_ctl.local.binaries import find_binaries
 from gitops_ctl.local.build import peers_cache
 from gitops_ctl.local.gitea import find_gitea
@@ -218,26 +218,14 @@ def pytest_collection() -> Generator[None, object, object]:
 @pytest.hookimpl(wrapper=True)
 def pytest_make_collect_report(collector: pytest.Collector) -> Generator[None, object, object]:
     """One worker at a time reads a file of tests: in a fresh checkout the first one compiles it, and the others find that done."""
-    with _alone_with(collector.path) if isinstance(collector, pytest.Module) else nullcontext():
+    with turn_at(collector.path) if isinstance(collector, pytest.Module) else nullcontext():
         return (yield)
-
-
-@contextmanager
-def _alone_with(path: Path) -> Iterator[None]:
-    descriptor = os.open(path, os.O_RDONLY)
-    try:
-        # Where nothing can be locked, each does all the work.
-        with suppress(OSError):
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield
-    finally:
-        os.close(descriptor)
 
 
 @pytest.hookimpl(wrapper=True, specname="pytest_collection_modifyitems")
 def pytest_constants_are_read_once(config: pytest.Config) -> Generator[None, object, object]:
     """In this hook Hypothesis parses all our modules for their constants, unless another worker has left them in its cache."""
-    with _alone_with(config.rootpath / "pyproject.toml"):
+    with turn_at(config.rootpath / "pyproject.toml"):
         return (yield)
 
 
