@@ -69,15 +69,16 @@ def open_repository(root: Path) -> "pygit2.Repository":
     """The Git repository that holds the root.
 
     Raises:
-        click.UsageError: there is none.
+        click.UsageError: there is none, or it is bare.
+        Refused: it is of a format that cannot be read.
     """
     # Only some options need Git; libgit2 takes longer to load than a run takes that finds everything known.
-    import pygit2  # noqa: PLC0415
+    from gitops_ctl.git.checkout import repository_at  # noqa: PLC0415
 
-    found = pygit2.discover_repository(str(root))
-    if found is None:
-        raise click.UsageError(f"{root} is in no Git repository")
-    return pygit2.Repository(found)
+    repository = repository_at(root)
+    if repository is None or not repository.workdir:
+        raise click.UsageError(f"{root} is in no checkout of a Git repository")
+    return repository
 
 
 def _is_within(path: str, *, folder: str) -> bool:
@@ -118,11 +119,10 @@ def _require_known(root: Path, missing: Sequence[Path]) -> None:
     """A list of changed files names deleted ones too; any other name that is not there is a mistake."""
     if not missing:
         return
-    import pygit2  # noqa: PLC0415 - see open_repository
+    from gitops_ctl.git.checkout import repository_at  # noqa: PLC0415 - see open_repository
 
     left = list(missing)
-    if root.exists() and pygit2.discover_repository(str(root)) is not None:
-        repository = open_repository(root)
+    if root.exists() and (repository := repository_at(root)) is not None:
         base = Path(repository.workdir or root).resolve()
         names = {path: path.relative_to(base).as_posix() for path in missing if path.is_relative_to(base)}
         left = [path for path in left if path not in names or names[path] not in repository.index]

@@ -229,8 +229,9 @@ def _present(root: Path, path: str) -> str:
     """The blob that the last commit has at a path; empty without a commit."""
     import pygit2  # noqa: PLC0415 - only this command needs Git
 
-    found = pygit2.discover_repository(str(root))
-    repository = pygit2.Repository(found) if found else None
+    from gitops_ctl.git.checkout import repository_at  # noqa: PLC0415
+
+    repository = repository_at(root)
     if repository is None or repository.head_is_unborn:
         return ""
     tree = repository.head.peel(pygit2.Tree)

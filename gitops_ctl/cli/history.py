@@ -10,6 +10,7 @@ import pygit2
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.git.checkout import repository_at
 from gitops_ctl.git.history import is_ancestor
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import entry_at
@@ -142,7 +143,7 @@ def open_checkout(directory: Path) -> Iterator[Checkout]:
     Raises:
         Refused: there is none, or it is of a format that cannot be read.
     """
-    repository = _repository(directory)
+    repository = repository_at(directory)
     if repository is None:
         raise Refused(
             f"{directory.resolve()} lies in no Git repository",
@@ -159,22 +160,10 @@ def top_of(directory: Path) -> Path:
     Raises:
         Refused: the repository is of a format that cannot be read.
     """
-    repository = _repository(directory)
+    repository = repository_at(directory)
     if repository is None or not repository.workdir or Path(repository.workdir) == directory.resolve():
         return directory
     return Path(repository.workdir)
-
-
-def _repository(directory: Path) -> pygit2.Repository | None:
-    try:
-        found = pygit2.discover_repository(str(directory))
-        return None if found is None else pygit2.Repository(found)
-    except (pygit2.GitError, ValueError, OSError) as error:
-        raise Refused(
-            f"the Git repository of {directory.resolve()} cannot be opened: {error}",
-            code=ErrorCode.USAGE,
-            hint="use a clone of your own with SHA-1 ids and refs in files, as `git clone` makes it by default",
-        ) from error
 
 
 def _common_directory(git_directory: Path) -> Path:

@@ -175,6 +175,21 @@ def test_changed_shows_what_git_shows_as_changed(broken, capsys):
     assert run(["check", "--changed"]) == 1
 
 
+@pytest.mark.parametrize("arguments", [["--changed"], ["gone.yaml"]])
+def test_a_repository_of_another_format_is_one_clear_error(tmp_path, checkout, monkeypatch, capsys, arguments):
+    subprocess.run(["git", "init", "-q", "--object-format=sha256", str(tmp_path / "other")], check=True)
+    monkeypatch.chdir(tmp_path / "other")
+    assert run(["check", *arguments]) == 1
+    assert "cannot be opened" in capsys.readouterr().err
+
+
+def test_a_bare_repository_has_no_changed_files_and_says_so(tmp_path, checkout, monkeypatch, capsys):
+    subprocess.run(["git", "init", "-q", "--bare", str(tmp_path / "bare")], check=True)
+    monkeypatch.chdir(tmp_path / "bare")
+    assert run(["check", "--changed"]) == 1
+    assert "is in no checkout" in capsys.readouterr().err
+
+
 def test_policies_see_the_accepted_version(checkout, capsys):
     policy = (
         "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: only-up}\nspec:\n"
