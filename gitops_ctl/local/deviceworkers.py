@@ -14,11 +14,13 @@ import yaml
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
 from gitops_ctl.fleet.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.certificates import write_private
 from gitops_ctl.local.supervise import ProcessSpec
+from gitops_ctl.local.tokens import request_token
 
 PLANES: Final = ("network", "node")
 _TOKEN_S: Final = 3600
@@ -79,21 +81,14 @@ async def pod_kubeconfig(
     Args:
         kubelet: a client with the identity of the Node that the Pod runs on.
     """
-    request: JsonObject = {
-        "apiVersion": "authentication.k8s.io/v1",
-        "kind": "TokenRequest",
-        "spec": {
-            "audiences": [],
-            "expirationSeconds": _TOKEN_S,
-            "boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": pod.name, "uid": pod.uid},
-        },
-    }
-    answer = await kubelet.create(f"/api/v1/namespaces/{namespace}/serviceaccounts/{pod.account}/token", request)
+    bound_to = {"apiVersion": "v1", "kind": "Pod", "name": pod.name, "uid": pod.uid}
+    account = NamespacedName(namespace, pod.account)
+    token = await request_token(kubelet, account=account, lifetime_s=_TOKEN_S, bound_to=bound_to)
     tree = {
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [{"name": "local", "cluster": {"server": server, "certificate-authority": str(authority)}}],
-        "users": [{"name": "worker", "user": {"token": text_at(answer, "status", "token")}}],
+        "users": [{"name": "worker", "user": {"token": token}}],
         "contexts": [{"name": "local", "context": {"cluster": "local", "user": "worker"}}],
         "current-context": "local",
     }

@@ -10,7 +10,8 @@ import yaml
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.certificates import write_private
@@ -18,6 +19,7 @@ from gitops_ctl.local.kind import kind_state
 from gitops_ctl.local.product import MANAGER_ACCOUNT, LocalManager, install_product, manager_with
 from gitops_ctl.local.state import SystemFolder
 from gitops_ctl.local.supervise import Exit
+from gitops_ctl.local.tokens import request_token
 
 _TOKEN_S: Final = 365 * 24 * 3600
 """No kubelet renews it; each start asks for a new one."""
@@ -45,16 +47,11 @@ class KindManager:
             GitopsError: the server cannot be reached or does not take an object.
         """
         config = await load_cluster(self._folder.admin_kubeconfig, allow_exec=False)
-        request: JsonObject = {
-            "apiVersion": "authentication.k8s.io/v1",
-            "kind": "TokenRequest",
-            "spec": {"audiences": [], "expirationSeconds": _TOKEN_S},
-        }
         async with KubeClient(config, component="up", clock=self._clock) as client:
             self._version = text_at(await client.get("/version"), "gitVersion")
             await install_product(client)
-            path = f"/api/v1/namespaces/{SYSTEM_NAMESPACE}/serviceaccounts/{MANAGER_ACCOUNT}/token"
-            token = text_at(await client.create(path, request), "status", "token")
+            account = NamespacedName(SYSTEM_NAMESPACE, MANAGER_ACCOUNT)
+            token = await request_token(client, account=account, lifetime_s=_TOKEN_S)
         write_private(self._kubeconfig, _with_token(self._folder.admin_kubeconfig, token))
         self.url = config.host
         await self._manager.start()
