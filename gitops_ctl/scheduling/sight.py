@@ -34,6 +34,7 @@ class Sight:
         self._say = say
         self._running: dict[Informer[Any], asyncio.Task[None]] = {}
         self._asked_s: dict[Peer, float] = {}
+        self._was_needed = False
         self._stirred = asyncio.Event()
         for informer in (caches.sources, caches.queues):
             informer.add_handler(lambda _change: self._stirred.set())
@@ -71,6 +72,9 @@ class Sight:
     async def _start_what_is_needed(self) -> None:
         caches = self._caches
         self._start((caches.sources,))
+        if caches.is_needed and not self._was_needed:
+            self._asked_s.clear()  # an answer from the time when nobody cared is no reason to wait
+        self._was_needed = caches.is_needed
         await self._tend(caches.kueue)
         if caches.is_needed:
             self._start(caches.inventory)

@@ -54,6 +54,22 @@ def test_without_kueue_sources_are_judged_and_everything_else_waits() -> None:
     in_world(story, kueue=False)
 
 
+def test_the_first_source_makes_the_room_ask_for_kueue_at_once() -> None:
+    async def story(world: World) -> None:
+        await world.start()
+        await world.clock.sleep(2.0)
+        assert (await state(world))["kueue"] == "not installed"
+        await install(world, kueue_crds())
+        await world.source(REGION, ZONE)
+
+        async def is_found() -> bool:
+            return (await state(world))["kueue"] == ""
+
+        await world.until(is_found, what="Kueue is found", timeout_s=5.0)
+
+    in_world(story, kueue=False)
+
+
 def test_a_cluster_that_schedules_nothing_by_topology_pays_next_to_nothing() -> None:
     async def story(world: World) -> None:
         await world.node("n1", region="north", zone="a")

@@ -31,7 +31,6 @@ from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.kueue import KUEUE_CRDS, find_kueue, kueue_process
 from gitops_ctl.local.nfd import NFD_CRDS, NFD_NAMESPACE, find_nfd, nfd_process
-from gitops_ctl.local.product import install_product, manager_process
 from gitops_ctl.local.progress import progress_for
 from gitops_ctl.local.published import Published, published_files
 from gitops_ctl.scheduling.nodefeature import NODE_FEATURE_API_VERSION, NODE_NAME
@@ -121,11 +120,8 @@ async def topology_world(stage: Stage) -> TopologyWorld:
     """Start everything, with the hall signed and pushed."""
     with progress_for(sys.stderr) as progress:
         nfd, kueue = await find_nfd(progress=progress), await find_kueue(progress=progress)
-    cluster = await stage.cluster("system", Options(nodes=len(NODES), node_names=NODES, durable=False))
-    await install_product(cluster.client)
+    cluster = await stage.cluster("system", Options(nodes=len(NODES), node_names=NODES, durable=False), manager=True)
     await _install_peers(cluster)
-    # After the definitions: a manager that has not found them asks again only after half a minute.
-    await stage.spawn(manager_process(cluster.folder, url=cluster.state.url, clock=stage.clock))
     logs = cluster.folder.logs
     await stage.spawn(nfd_process(nfd, kubeconfig=cluster.kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
     await stage.spawn(kueue_process(kueue, kubeconfig=cluster.kubeconfig, log=logs / "kueue.log"))
