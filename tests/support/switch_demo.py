@@ -13,6 +13,7 @@ from base64 import b64encode
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from ipaddress import ip_address
 from pathlib import Path
 from typing import Any
 
@@ -165,7 +166,7 @@ def inodes_of(pids: list[int]) -> set[str]:
             for entry in entries:
                 with suppress(OSError):
                     kind, _, inode = os.readlink(entry).partition(":")
-                    if kind == "socket" and os.getxattr(entry, "system.sockprotoname") == b"TCP\0":
+                    if kind == "socket" and os.getxattr(entry, "system.sockprotoname") in (b"TCP\0", b"TCPv6\0"):
                         inodes.add(inode.strip("[]"))
     return inodes
 
@@ -174,15 +175,18 @@ def sockets_of(inodes: set[str]) -> Iterator[tuple[str, str, str, str]]:
     """Inode, local end, remote end and state of each of these sockets that listens or connects."""
     if not inodes:
         return
-    for line in Path("/proc/net/tcp").read_text().splitlines()[1:]:
-        parts = line.split()
-        if parts[9] in inodes:
-            yield parts[9], _address(parts[1]), _address(parts[2]), parts[3]
+    for table in Path("/proc/net").glob("tcp*"):
+        for line in table.read_text().splitlines()[1:]:
+            parts = line.split()
+            if parts[9] in inodes:
+                yield parts[9], _address(parts[1]), _address(parts[2]), parts[3]
 
 
 def _address(text: str) -> str:
+    """The kernel prints words in its own byte order.  A socket of IPv6 may be connected to an address of IPv4."""
     host, _, port = text.partition(":")
-    return f"{'.'.join(str(byte) for byte in reversed(bytes.fromhex(host)))}:{int(port, 16)}"
+    found = ip_address(b"".join(int(host[at : at + 8], 16).to_bytes(4, sys.byteorder) for at in range(0, len(host), 8)))
+    return f"{getattr(found, 'ipv4_mapped', None) or found}:{int(port, 16)}"
 
 
 def command_of(pid: int) -> str:
