@@ -894,10 +894,11 @@ spec:
                 pattern: ^[0-9a-f]{40}$
                 type: string
               counts:
-                description: Objects of the Sync by what is true of them now.
+                description: Objects of the Sync as the last finished pass left them; while a pass is at work, the numbers
+                  are those before it.
                 properties:
                   objects:
-                    description: Declared in the attempted revision.
+                    description: Declared in the revision of that pass.
                     maximum: 2147483647
                     minimum: 0
                     type: integer

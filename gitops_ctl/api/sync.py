@@ -122,10 +122,10 @@ class SyncSpec(Model):
 
 
 class Counts(Model):
-    """Objects of the Sync by what is true of them now."""
+    """Objects of the Sync as the last finished pass left them; while a pass is at work, the numbers are those before it."""
 
     objects: Count = 0
-    """Declared in the attempted revision."""
+    """Declared in the revision of that pass."""
     applied: Count = 0
     """In the cluster as declared."""
     held: Count = 0
