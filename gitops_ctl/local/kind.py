@@ -2,6 +2,7 @@
 
 import asyncio
 import hashlib
+import os
 import shutil
 from contextlib import suppress
 from pathlib import Path
@@ -12,20 +13,27 @@ from gitops_ctl.local.state import SystemFolder, SystemState
 
 ANEW = "`gitops-ctl down --purge` removes the cluster; `gitops-ctl up --provider processes` needs no kind then"
 """The way out of any failure with kind."""
-_ENGINES = ("docker", "podman", "nerdctl")
+_ENGINES = ("docker", "nerdctl", "podman")
+"""kind takes the first that is installed, whether it answers or not."""
+_ENGINE_VARIABLE = "KIND_EXPERIMENTAL_PROVIDER"
 _ENGINE_ANSWERS_WITHIN_S = 10.0
 
 
 async def find_kind() -> Path | None:
-    """The `kind` program, None when it is not installed or no container engine answers."""
-    program = shutil.which("kind")
-    if program is None:
-        return None
-    for engine in _ENGINES:
-        found = shutil.which(engine)
-        if found is not None and await _engine_answers(found):
-            return Path(program)
-    return None
+    """The `kind` program, None when it is not installed or the container engine that it takes does not answer."""
+    program, engine = shutil.which("kind"), shutil.which(engine_name())
+    return Path(program) if program and engine and await _engine_answers(engine) else None
+
+
+def engine_name() -> str:
+    """The container engine that kind takes on this machine."""
+    return os.environ.get(_ENGINE_VARIABLE) or next(filter(shutil.which, _ENGINES), _ENGINES[0])
+
+
+def how_to_revive(folder: SystemFolder) -> str:
+    """The hint for a cluster that is there and does not answer: first what keeps its data."""
+    start = f"{engine_name()} start {cluster_name(folder)}-control-plane"
+    return f"its container has to run (`{start}`), with Kubernetes 1.30 or newer.  Else: {ANEW}"
 
 
 def cluster_name(folder: SystemFolder) -> str:
@@ -44,8 +52,11 @@ async def create_cluster(kind: Path, *, folder: SystemFolder) -> None:
     Raises:
         TerminalError: kind refused (LOCAL_SYSTEM).
     """
-    if cluster_name(folder) in (await _kind(kind, "get", "clusters")).split():
-        await _kind(kind, "export", "kubeconfig", *_named(folder))
+    clusters = (await _kind(kind, "get", "clusters")).split()
+    # Before it is made: `down --purge` finds one that was left half made, too.
+    folder.write_state(kind_state(folder))
+    if cluster_name(folder) in clusters:
+        await _kind(kind, "export", "kubeconfig", *_named(folder), hint=how_to_revive(folder))
         return
     await _kind(kind, "create", "cluster", *_named(folder), "--wait", "180s")
 
@@ -83,7 +94,7 @@ async def _engine_answers(engine: str) -> bool:
             await process.wait()
 
 
-async def _kind(program: Path, *arguments: str) -> str:
+async def _kind(program: Path, *arguments: str, hint: str = ANEW) -> str:
     process = await asyncio.create_subprocess_exec(
         str(program),
         *arguments,
@@ -98,6 +109,6 @@ async def _kind(program: Path, *arguments: str) -> str:
             + "; ".join(errors.decode("utf-8", "replace").splitlines()[-3:]),
             code=ErrorCode.LOCAL_SYSTEM,
             subject=str(program),
-            hint=ANEW,
+            hint=hint,
         )
     return output.decode("utf-8", "replace")

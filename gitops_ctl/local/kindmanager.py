@@ -63,6 +63,7 @@ class KindManager:
 
     async def stop(self) -> None:
         """End the manager; the cluster stays."""
+        self._folder.write_state(kind_state(self._folder))  # first: an `up` meanwhile waits, and starts a new one
         await self._manager.stop()
 
     def _started(self, pid: int, _before: Exit | None) -> None:

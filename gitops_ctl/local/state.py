@@ -157,7 +157,7 @@ class SystemFolder:
         except FileNotFoundError:
             return None
         with stream:
-            return None if _try_lock(stream) else int(stream.read() or 0)
+            return None if _try_lock(stream, fcntl.LOCK_SH) else int(stream.read() or 0)
 
     @contextmanager
     def held(self) -> Iterator[None]:
@@ -186,17 +186,19 @@ def locked(lock: Path, *, busy: GitopsError) -> Iterator[None]:
     """
     lock.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     with lock.open("ab") as stream:
-        if not _try_lock(stream):
-            raise busy
+        while not _try_lock(stream, fcntl.LOCK_EX):
+            if not _try_lock(stream, fcntl.LOCK_SH):
+                raise busy
+            fcntl.flock(stream, fcntl.LOCK_UN)  # nobody holds it: somebody has only looked who does
         stream.truncate(0)
         stream.write(str(os.getpid()).encode())
         stream.flush()
         yield
 
 
-def _try_lock(stream: IO[bytes]) -> bool:
+def _try_lock(stream: IO[bytes], mode: int) -> bool:
     try:
-        fcntl.flock(stream, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        fcntl.flock(stream, mode | fcntl.LOCK_NB)
     except BlockingIOError:
         return False
     return True

@@ -8,16 +8,17 @@ import enum
 import os
 import shutil
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, Refused, TerminalError
+from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalError
+from gitops_ctl.core.turns import turn_at
 from gitops_ctl.local.binaries import find_binaries, from_assets
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import find_gitea
-from gitops_ctl.local.kind import ANEW, cluster_name, create_cluster, delete_cluster, find_kind, kind_state
+from gitops_ctl.local.kind import cluster_name, create_cluster, delete_cluster, engine_name, find_kind, how_to_revive
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.state import SystemFolder, SystemState
@@ -75,6 +76,8 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
         return state
     if request.needs_processes:
         _require_no_kind(folder)
+    if request.provider is Provider.KIND:
+        _require_no_processes(folder)
     if state is not None and state.supervisor:
         _require_forge(request, folder, state)
         return state
@@ -89,19 +92,22 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
 
 async def _with_kind(request: Request, kind: Path, *, progress: Progress, clock: Clock) -> SystemState:
     folder = SystemFolder(request.directory.absolute())
-    progress.update("asking kind for the cluster; the first time its image is downloaded")
-    with folder.held():
-        # Before it is made: `down --purge` finds one that was left half made, too.
-        folder.write_state(kind_state(folder))
-        await create_cluster(kind, folder=folder)
-    if not request.manager:
-        return kind_state(folder)
-    progress.update("installing gitops-ctl")
-    try:
-        return await start_supervisor(Job(folder.path, None, request.options, request.owner, manager=True), clock=clock)
-    except TerminalError as error:
-        hint = f"the container {cluster_name(folder)}-control-plane has to run, with Kubernetes 1.30 or newer.  {ANEW}"
-        raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
+    # The folder is not held between kind's end and the supervisor's start; a second `up` must not take it then.
+    with turn_at(folder.path):
+        if (state := await _settled(folder, progress=progress, clock=clock)) and state.supervisor:
+            return state
+        progress.update("asking kind for the cluster; the first time its image is downloaded")
+        with folder.held():
+            await create_cluster(kind, folder=folder)
+        try:
+            if not request.manager:
+                return replace(await _external(request, folder.admin_kubeconfig, clock=clock), kind="kind")
+            progress.update("installing gitops-ctl")
+            job = Job(folder.path, None, request.options, request.owner, manager=True)
+            return await start_supervisor(job, clock=clock)
+        except GitopsError as error:
+            hint = how_to_revive(folder)
+            raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
 
 
 async def run_in_foreground(request: Request, *, progress: Progress, clock: Clock) -> str:
@@ -171,9 +177,9 @@ async def _kind(request: Request) -> Path | None:
     found = await find_kind()
     if found is None and is_due:
         raise BlockedError(
-            "kind is not installed, or no container engine answers",
+            f"kind is not installed, or its container engine, {engine_name()}, does not answer",
             code=ErrorCode.TOOL_MISSING,
-            hint="install kind and start docker or podman, or leave --provider out and use another --directory",
+            hint="install kind and start the engine, or leave --provider out and use another --directory",
         )
     return found
 
@@ -200,6 +206,16 @@ def _require_no_kind(folder: SystemFolder) -> None:
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
             hint="use another --directory, or remove that cluster with `gitops-ctl down --purge`",
+        )
+
+
+def _require_no_processes(folder: SystemFolder) -> None:
+    if folder.etcd.exists():
+        raise BlockedError(
+            "a cluster of kind is asked for, and this folder has the data of a system of processes",
+            code=ErrorCode.LOCAL_BUSY,
+            subject=str(folder.path),
+            hint="use another --directory, or remove that system with `gitops-ctl down --purge`",
         )
 
 

@@ -1,5 +1,6 @@
 """`gitops-ctl up` where a container engine answers: a stand-in for the program `kind` hands out a real API server."""
 
+import asyncio
 import os
 import signal
 from collections.abc import AsyncIterator
@@ -54,7 +55,8 @@ async def test_the_manager_runs_beside_a_kind_cluster_with_its_own_account(
         return done
 
     audit = AuditLog(plane.audit)
-    first = (await run("up", "-o", "json")).json
+    first, twin = [done.json for done in await asyncio.gather(run("up", "-o", "json"), run("up", "-o", "json"))]
+    assert first == twin, "two that start it together get the same system"
     assert (first["provider"], first["server"]) == ("kind", plane.url)
     await until(lambda: any("/syncs" in one["requestURI"] for one in audit.entries(user=MANAGER)), what="it works")
     assert denied(audit.entries(user=MANAGER)) == []

@@ -3,6 +3,8 @@
 In scope: the choice, and the command lines given to `kind` (a stand-in that writes down what it gets).  Out of scope: real clusters.
 """
 
+import fcntl
+from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
@@ -14,11 +16,22 @@ from gitops_ctl.local.binaries import ASSETS_VARIABLE, PROGRAMS, assets_warnings
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.kind import cluster_name, find_kind
 from gitops_ctl.local.state import SystemFolder
-from gitops_ctl.local.system import Provider, Request, _kind, bring_up, job_for, run_in_foreground, take_down
+from gitops_ctl.local.system import (
+    Provider,
+    Request,
+    _kind,
+    bring_up,
+    is_of_kind,
+    job_for,
+    run_in_foreground,
+    take_down,
+)
+from tests.support.listed_cluster import listed_cluster
 
 _KIND = """#!/bin/sh
 echo "$@" >> "{folder}/calls"
-if [ "$1 $2" = "get clusters" ]; then cat "{folder}/clusters"; fi
+if [ "$1 $2" = "get clusters" ]; then cat "{folder}/clusters" || exit 1; fi
+if [ "$1" = create ]; then cat "{kubeconfig}" > "$6"; fi
 if [ -f "{folder}/refuse" ] && [ "$1" != get ]; then echo "no space for the image" >&2; exit 1; fi
 """
 
@@ -29,13 +42,14 @@ class Silent:
 
 
 class FakePrograms:
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, *, kubeconfig: Path) -> None:
         self.folder = folder
+        self._kubeconfig = kubeconfig
         folder.mkdir()
         (folder / "clusters").touch()
 
     def add_kind(self) -> None:
-        self._script("kind", _KIND.format(folder=self.folder))
+        self._script("kind", _KIND.format(folder=self.folder, kubeconfig=self._kubeconfig))
 
     def add_engine(self, name: str, *, answers: bool) -> None:
         self._script(name, f"#!/bin/sh\nexit {0 if answers else 1}\n")
@@ -50,12 +64,19 @@ class FakePrograms:
         path.chmod(0o755)
 
 
+@pytest.fixture(scope="module")
+def kubeconfig(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+    with listed_cluster(tmp_path_factory.mktemp("kind"), {}, reads={"/version": {"gitVersion": "v1.35.0"}}) as path:
+        yield path
+
+
 @pytest.fixture
-def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakePrograms:
+def programs(tmp_path: Path, kubeconfig: Path, monkeypatch: pytest.MonkeyPatch) -> FakePrograms:
     """PATH with nothing but what the test adds, and the plainest tools."""
-    fake = FakePrograms(tmp_path / "bin")
+    fake = FakePrograms(tmp_path / "bin", kubeconfig=kubeconfig)
     (fake.folder / "cat").symlink_to("/bin/cat")
     monkeypatch.setenv("PATH", str(fake.folder))
+    monkeypatch.delenv("KIND_EXPERIMENTAL_PROVIDER", raising=False)
     return fake
 
 
@@ -67,11 +88,15 @@ async def test_a_system_that_has_an_owner_ends_with_it(tmp_path: Path, monkeypat
     assert (await job_for(Request(tmp_path), progress=Silent())).owner == 0
 
 
-async def test_kind_counts_only_with_an_engine_that_answers(programs: FakePrograms) -> None:
+async def test_kind_counts_only_when_the_engine_that_it_takes_answers(
+    programs: FakePrograms, monkeypatch: pytest.MonkeyPatch
+) -> None:
     programs.add_engine("docker", answers=False)
     programs.add_kind()
     assert await find_kind() is None
     programs.add_engine("podman", answers=True)
+    assert await find_kind() is None
+    monkeypatch.setenv("KIND_EXPERIMENTAL_PROVIDER", "podman")
     assert await find_kind() == programs.folder / "kind"
 
 
@@ -81,7 +106,7 @@ async def test_up_makes_a_kind_cluster_and_only_a_purge_deletes_it(programs: Fak
     (programs.folder / "clusters").write_text(f"gitops-ctl\n{cluster_name(SystemFolder(tmp_path / 'other'))}\n")
     folder = SystemFolder(tmp_path / "system")
     state = await bring_up(Request(folder.path, environment={}), progress=Silent(), clock=SystemClock())
-    assert (state.kind, state.kubeconfig) == ("kind", str(folder.admin_kubeconfig))
+    assert (state.kind, state.kubeconfig, state.version) == ("kind", str(folder.admin_kubeconfig), "v1.35.0")
     await take_down(folder, purge=False)
     named = f"--name {cluster_name(folder)} --kubeconfig {folder.admin_kubeconfig}"
     assert programs.calls == ["get clusters", f"create cluster {named} --wait 180s"]
@@ -135,7 +160,7 @@ async def test_kind_is_passed_over_for_what_it_does_not_have(
 
 async def test_kind_that_was_asked_for_and_is_not_there_is_an_error(programs: FakePrograms, tmp_path: Path) -> None:
     request = Request(tmp_path / "system", provider=Provider.KIND, environment={})
-    with pytest.raises(BlockedError, match="kind is not installed, or no container engine answers"):
+    with pytest.raises(BlockedError, match="kind is not installed, or its container engine, docker, does not answer"):
         await bring_up(request, progress=Silent(), clock=SystemClock())
 
 
@@ -168,3 +193,35 @@ async def test_a_folder_stays_with_what_holds_its_data(programs: FakePrograms, t
     for start, asked in ((run_in_foreground, request), (bring_up, replace(request, options=Options(audit=True)))):
         with pytest.raises(BlockedError, match="this folder has a cluster of kind"):
             await start(asked, progress=Silent(), clock=SystemClock())
+    with pytest.raises(BlockedError, match="this folder has the data of a system of processes"):
+        await bring_up(Request(tmp_path / "processes", provider=Provider.KIND), progress=Silent(), clock=SystemClock())
+    assert not is_of_kind(SystemFolder(tmp_path / "processes"))
+
+
+async def test_a_kind_that_cannot_list_clusters_leaves_the_folder_free(programs: FakePrograms, tmp_path: Path) -> None:
+    programs.add_engine("docker", answers=True)
+    programs.add_kind()
+    (programs.folder / "clusters").unlink()
+    with pytest.raises(TerminalError, match="kind get clusters"):
+        await bring_up(Request(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
+    assert not is_of_kind(SystemFolder(tmp_path / "system"))
+
+
+async def test_for_a_stopped_container_the_first_advice_keeps_its_data(programs: FakePrograms, tmp_path: Path) -> None:
+    programs.add_engine("podman", answers=True)
+    programs.add_kind()
+    name = cluster_name(SystemFolder(tmp_path / "system"))
+    (programs.folder / "clusters").write_text(name)
+    (programs.folder / "refuse").touch()
+    with pytest.raises(TerminalError, match="kind export") as raised:
+        await bring_up(Request(tmp_path / "system", environment={}), progress=Silent(), clock=SystemClock())
+    assert raised.value.hint.index(f"podman start {name}-control-plane") < raised.value.hint.index("--purge")
+
+
+def test_who_looks_for_the_holder_of_a_folder_is_not_taken_for_it(tmp_path: Path) -> None:
+    folder = SystemFolder(tmp_path)
+    with folder.held():
+        assert folder.holder()
+    with (tmp_path / "lock").open("rb") as looking:
+        fcntl.flock(looking, fcntl.LOCK_SH)
+        assert folder.holder() is None
