@@ -24,7 +24,7 @@ from gitops_ctl.cli.switches import switch_summaries
 from gitops_ctl.cli.topology.status import topology_summaries
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, Refused
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, list_at, object_at, objects_at, text_at
 from gitops_ctl.core.redact import redact_object, redact_text
 
@@ -98,20 +98,12 @@ async def state_of(client: "KubeClient", *, namespace: str) -> JsonObject:
         "namespace": namespace,
         "sources": [_source(tree) for tree in sources],
         "syncs": [_sync(tree) for tree in syncs],
-        "switches": await _switches(client, namespace=namespace),
+        "switches": await switch_summaries(client, namespace=namespace),
         "rollouts": await rollout_summaries(client, namespace=namespace),
         "scheduling": [] if namespace else await topology_summaries(client),
         "events": await newest_events(client, namespace=namespace, limit=_EVENTS),
     }
     return _clean_tree(redact_object(found))
-
-
-async def _switches(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
-    try:
-        return await switch_summaries(client, namespace=namespace)
-    except Forbidden as error:
-        say(f"proposals and switches are left out: {error.message}", err=True)
-        return []
 
 
 def _source(tree: JsonObject) -> JsonObject:

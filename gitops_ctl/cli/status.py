@@ -31,6 +31,7 @@ def status(*, watch: bool, kubeconfig: Path | None, context: str | None, namespa
     """Show sources, syncs, switches, proposals, rollouts and scheduling, what they wait for and what was refused.
 
     The exit code is 0 when everything is Ready, and 1 otherwise.  A switch, drain or rollout that is under way and a proposal that waits count as Ready.
+    Besides sources and syncs, a kind that you may not list is left out.
     """
     return run_async(_status(Target(kubeconfig, context, namespace), watch=watch, form=output))
 

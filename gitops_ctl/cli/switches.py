@@ -7,8 +7,8 @@ from collections.abc import Iterable
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP, VERSION
+from gitops_ctl.cli.visible import visible_objects
 from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, int_at, list_at, object_at, objects_at, text_at
 
@@ -140,9 +140,6 @@ def machines_done(rows: Iterable[JsonObject]) -> str:
     return f"{states.count('Done')} of {len(states)} done" if states else ""
 
 
-async def _listed(client: "KubeClient", group: str, plural: str, namespace: str) -> list[JsonObject]:
+async def _listed(client: "KubeClient", group: str, plural: str, namespace: str) -> tuple[JsonObject, ...]:
     scope = f"/namespaces/{namespace}" if namespace else ""
-    try:
-        return list((await client.list_all(f"/apis/{group}/{VERSION}{scope}/{plural}")).items)
-    except NotFound:
-        return []  # a product without these kinds has none of them
+    return await visible_objects(client, f"/apis/{group}/{VERSION}{scope}/{plural}")

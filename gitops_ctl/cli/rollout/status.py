@@ -4,8 +4,7 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.cli.output import say
 from gitops_ctl.cli.rollout.progress import KIND, detail_lines, rollout_summary
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.cli.visible import visible_objects
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.fleet.names import OPERATIONS_GROUP
 
@@ -42,9 +41,4 @@ def write_rollout(item: JsonObject) -> None:
 
 async def _listed(client: "KubeClient", plural: str, namespace: str) -> tuple[JsonObject, ...]:
     scope = f"/namespaces/{namespace}" if namespace else ""
-    try:
-        return tuple((await client.list_all(f"{_API}{scope}/{plural}")).items)
-    except BlockedError as error:
-        if error.code in (ErrorCode.FORBIDDEN, ErrorCode.NOT_FOUND, ErrorCode.KIND_NOT_SERVED):
-            return ()
-        raise
+    return await visible_objects(client, f"{_API}{scope}/{plural}")

@@ -5,10 +5,9 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.cli.kinds import ready_of
 from gitops_ctl.cli.topology.world import SOURCES, kueue_path
-from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.cli.visible import visible_objects
 from gitops_ctl.core.conditions import condition_of, is_true
 from gitops_ctl.core.duration import to_text
-from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
 from gitops_ctl.scheduling.migration import CONDITION, drain_age_s, is_draining
 from gitops_ctl.scheduling.queue import PHASE, Queue, is_managed
@@ -23,9 +22,11 @@ _RUNNING: Final = "Migrating"
 async def topology_summaries(client: "KubeClient") -> list[JsonObject]:
     """Sources, then managed queues, in the form of `status`; none where their kinds are not installed or may not be read."""
     now = client.clock.wall()
-    sources = [source_summary(tree) for tree in await _listed(client, SOURCES)]
+    sources = [source_summary(tree) for tree in await visible_objects(client, SOURCES)]
     queues = [
-        queue_summary(tree, now=now) for tree in await _listed(client, kueue_path("clusterqueues")) if is_managed(tree)
+        queue_summary(tree, now=now)
+        for tree in await visible_objects(client, kueue_path("clusterqueues"))
+        if is_managed(tree)
     ]
     return [*sources, *queues]
 
@@ -78,12 +79,3 @@ def queue_summary(tree: JsonObject, *, now: datetime) -> JsonObject:
         "reservingWorkloads": queue.usage.reserving,
         "conditions": list(objects_at(status, "conditions")),
     }
-
-
-async def _listed(client: "KubeClient", path: str) -> tuple[JsonObject, ...]:
-    try:
-        return tuple((await client.list_all(path)).items)
-    except BlockedError as error:
-        if error.code in (ErrorCode.FORBIDDEN, ErrorCode.NOT_FOUND, ErrorCode.KIND_NOT_SERVED):
-            return ()
-        raise
