@@ -8,6 +8,9 @@ from gitops_ctl.scheduling.options import Options
 from gitops_ctl.scheduling.selectors import Labels
 from gitops_ctl.scheduling.topology import profile_in_flavor_name
 
+_Fed = Mapping[str, str]
+"""Flavors of one Node by name, each with its accelerator; that of the CPU flavor is empty."""
+
 
 class Contributions:
     """Flavors by their contributors.  A Node in deletion still counts."""
@@ -15,16 +18,16 @@ class Contributions:
     def __init__(self, *, options: Options) -> None:
         self._options = options
         self._labels: dict[str, Labels] = {}
-        self._fed: dict[str, frozenset[str]] = {}
+        self._fed: dict[str, _Fed] = {}
         self._feeding: dict[str, set[str]] = {}
-        self._lost: dict[str, frozenset[str]] = {}
+        self._lost: dict[str, _Fed] = {}
 
     def change(self, node: str, labels: Labels | None) -> frozenset[str]:
         """Take a Node as it is now, None when it is gone; the flavors that it fed before or feeds now."""
         fed = fed_by(labels, options=self._options).flavors if labels is not None else ()
-        before, now = self._fed.pop(node, frozenset()), frozenset(identity.name for identity in fed)
+        before, now = self._fed.pop(node, {}), {identity.name: identity.accelerator for identity in fed}
         self._labels.pop(node, None)
-        for name in before - now:
+        for name in before.keys() - now.keys():
             self._feeding[name].discard(node)
             if not self._feeding[name]:
                 del self._feeding[name]
@@ -32,14 +35,15 @@ class Contributions:
             self._feeding.setdefault(name, set()).add(node)
         if labels is not None and now:
             self._labels[node], self._fed[node] = labels, now
-        if labels is None or now:
-            self._lost.pop(node, None)
-        elif before:
-            self._lost[node] = before
-        return before | now
+        # Labels of the CPU and of each accelerator have writers of their own, so each may be away alone.
+        earlier = {**self._lost.pop(node, {}), **before}
+        lost = {name: accelerator for name, accelerator in earlier.items() if accelerator not in now.values()}
+        if labels is not None and lost:
+            self._lost[node] = lost
+        return frozenset({*before, *now})
 
     def is_missed(self, name: str) -> bool:
-        """Whether a Node that is still there fed this flavor last, and feeds nothing now."""
+        """Whether a Node that is still there fed this flavor last, and feeds none with that part of its hardware now."""
         return any(name in fed for fed in self._lost.values())
 
     @property

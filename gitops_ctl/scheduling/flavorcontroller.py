@@ -83,7 +83,7 @@ class FlavorController:
         return step.requeue_s
 
     def _is_missed(self, name: str) -> bool:
-        """Whether a Node that fed the flavor feeds nothing now, for less than a minute since this was seen first."""
+        """Whether a Node that fed the flavor has lost the labels of it, for less than a minute since this was seen first."""
         now_s = self._ports.clock.boot_s()
         since_s = self._unfed_since_s.setdefault(name, now_s)
         return now_s - since_s < LOST_HARDWARE_S and self._ports.contributions.is_missed(name)

@@ -1,0 +1,54 @@
+"""Labels that go and come back with whoever writes them drain no queue (topology-scheduling.md, 7.3 and 16)."""
+
+from collections.abc import Mapping
+
+
+from tests.support.scheduling_world import (
+    GPU,
+    NODES,
+    POOL,
+    REGION,
+    ZONE,
+    ZONED,
+    World,
+    flavor_name,
+    in_world,
+)
+
+CPUS = {flavor_name(ZONED): "4"}
+GPUS = {f"gpustack--amd-25--nvidia-a10g-linux-amd64-8d-{ZONED}": "12800000"}
+ACCELERATED = {GPU: "true", f"{GPU}.count": "8", "feature.gpustack.ai/acceleratable": "true"}
+
+
+async def relabel(world: World, labels: Mapping[str, str | None]) -> None:
+    await world.admin.patch_merge(f"{NODES}/n1", {"metadata": {"labels": dict(labels)}})
+
+
+def was_drained(world: World) -> bool:
+    return any(b"HoldAndDrain" in (call.body or b"") for call in world.writes)
+
+
+async def until_drained(world: World) -> None:
+    async def holds() -> bool:
+        return was_drained(world)
+
+    await world.until(holds, what="what stays away is given up", timeout_s=100.0)
+
+
+def test_labels_of_accelerators_alone_are_waited_for_a_minute() -> None:
+    async def story(world: World) -> None:
+        await world.node("n1", region="north", zone="a")
+        await relabel(world, ACCELERATED)
+        await world.source(REGION, ZONE)
+        await world.queue("gpu", labels={**POOL, "feature.gpustack.ai/acceleratable": "true", GPU: "true"})
+        await world.start()
+        await world.until_serves(GPUS, "gpu")
+        await relabel(world, dict.fromkeys(ACCELERATED))
+        await world.clock.sleep(40.0)
+        await relabel(world, ACCELERATED)
+        await world.until_serves(GPUS, "gpu")
+        assert not was_drained(world)
+        await relabel(world, dict.fromkeys(ACCELERATED))
+        await until_drained(world)
+
+    in_world(story)
