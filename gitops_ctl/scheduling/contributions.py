@@ -21,6 +21,7 @@ class Contributions:
         self._fed: dict[str, _Fed] = {}
         self._feeding: dict[str, set[str]] = {}
         self._lost: dict[str, _Fed] = {}
+        self._ever_fed: set[str] = set()
 
     def change(self, node: str, labels: Labels | None) -> frozenset[str]:
         """Take a Node as it is now, None when it is gone; the flavors that it fed before or feeds now."""
@@ -33,6 +34,7 @@ class Contributions:
                 del self._feeding[name]
         for name in now:
             self._feeding.setdefault(name, set()).add(node)
+        self._ever_fed.update(now)
         if labels is not None and now:
             self._labels[node], self._fed[node] = labels, now
         # Labels of the CPU and of each accelerator have writers of their own, so each may be away alone.
@@ -43,7 +45,12 @@ class Contributions:
         return frozenset({*before, *now})
 
     def is_missed(self, name: str) -> bool:
-        """Whether a Node that is still there fed this flavor last, and feeds none with that part of its hardware now."""
+        """Whether a Node that is still there fed this flavor last, and feeds none with that part of its hardware now.
+
+        Who fed a flavor before this process began is not known: it is missed unless its hardware is there under another profile.
+        """
+        if name not in self._ever_fed:
+            return not self.replacements(name)
         return any(name in fed for fed in self._lost.values())
 
     @property

@@ -4,6 +4,7 @@ from collections.abc import Mapping
 
 
 from tests.support.scheduling_world import (
+    CPU,
     GPU,
     NODES,
     POOL,
@@ -50,5 +51,23 @@ def test_labels_of_accelerators_alone_are_waited_for_a_minute() -> None:
         assert not was_drained(world)
         await relabel(world, dict.fromkeys(ACCELERATED))
         await until_drained(world)
+
+    in_world(story)
+
+
+def test_a_manager_that_starts_while_hardware_labels_are_gone_waits_for_them_too() -> None:
+    async def story(world: World) -> None:
+        await world.node("n1", region="north", zone="a")
+        await world.source(REGION, ZONE)
+        await world.queue()
+        await world.start()
+        await world.until_serves(CPUS)
+        await world.stop()
+        await relabel(world, {"gpustack.ai/managed": None, CPU: None})
+        await world.start()
+        await world.clock.sleep(40.0)
+        await relabel(world, {"gpustack.ai/managed": "true", CPU: "true"})
+        await world.until_serves(CPUS)
+        assert not was_drained(world)
 
     in_world(story)
