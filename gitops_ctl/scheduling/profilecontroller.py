@@ -18,6 +18,7 @@ from gitops_ctl.scheduling.ports import Ports
 from gitops_ctl.scheduling.queue import FIELD_MANAGER
 from gitops_ctl.scheduling.resources import NODE
 from gitops_ctl.scheduling.seen import SeenNode
+from gitops_ctl.scheduling.topology import topology_name
 from gitops_ctl.scheduling.topologycontroller import TopologyController
 
 DRIFT_S: Final = 60.0
@@ -26,6 +27,10 @@ PATIENCE_S: Final = 30.0
 """Seconds without any progress of sources after which a Node without a profile gets the one that it has to have now."""
 MOST_PATIENCE_S: Final = 600.0
 ANOTHER_LOOK_S: Final = 1.0
+LOST_LEVEL_S: Final = 60.0
+"""Seconds for which a profile outlives a level that has left its Node and is still published."""
+LOST_LOOK_S: Final = 5.0
+"""Seconds between two looks meanwhile: a change of a NodeFeature wakes no Node."""
 UNUSABLE: Final = "HardwareLabelsUnusable"
 
 
@@ -45,6 +50,7 @@ class ProfileController:
         self._topologies = topologies
         self._warned: dict[NamespacedName, tuple[str, ...]] = {}
         self._waiting: dict[NamespacedName, _Waiting] = {}
+        self._lost_since_s: dict[NamespacedName, float] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Give the Node the profile that it has to have now; one in deletion is left alone."""
@@ -54,11 +60,14 @@ class ProfileController:
             self._waiting.pop(key, None)
         if entry is None:
             self._warned.pop(key, None)
+            self._lost_since_s.pop(key, None)
             return None
         if entry.value.is_deleted or not ports.caches.may_judge("profiles"):
             return None
         if (patience_s := self._patience_s(key, entry.value)) > 0:
             return patience_s
+        if self._keeps_profile(key, entry.value):
+            return LOST_LOOK_S
         profile = ports.profiles.of(key, entry.value)
         if await self._topologies.ensure(profile.levels):
             return DRIFT_S
@@ -98,6 +107,24 @@ class ProfileController:
             one is not None and one.source in ready and not one.labels.items() <= seen.labels.items()
             for one in published
         )
+
+    def _keeps_profile(self, key: NamespacedName, seen: SeenNode) -> bool:
+        """Whether a level is away for less than a minute: NFD may take labels off when it starts, and another profile is a drain."""
+        if not self._misses_level(key, seen):
+            self._lost_since_s.pop(key, None)
+            return False
+        now_s = self._ports.clock.boot_s()
+        return now_s - self._lost_since_s.setdefault(key, now_s) < LOST_LEVEL_S
+
+    def _misses_level(self, key: NamespacedName, seen: SeenNode) -> bool:
+        """Whether the Node lacks a level of the profile that it carries, and a NodeFeature asks for it or may do so unseen."""
+        caches = self._ports.caches
+        levels = self._ports.profiles.levels_of(topology_name(seen.labels.get(PROFILE, "")))
+        lacking = {level for level in levels[:-1] if level not in seen.labels}
+        if not lacking:
+            return False
+        published = (caches.features.cache.get(one) for one in caches.features.cache.by_index(NODE_INDEX, key.name))
+        return not caches.sees_features or any(one is not None and lacking & one.labels.keys() for one in published)
 
     async def _label(self, node: str, uid: str, profile: str) -> None:
         # With its uid: an apply to a name that is free would make a Node.

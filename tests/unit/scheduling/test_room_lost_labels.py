@@ -2,10 +2,12 @@
 
 from collections.abc import Mapping
 
+import pytest
 
 from tests.support.scheduling_world import (
     CPU,
     GPU,
+    HOSTNAME_ONLY,
     NODES,
     POOL,
     REGION,
@@ -68,6 +70,33 @@ def test_a_manager_that_starts_while_hardware_labels_are_gone_waits_for_them_too
         await world.clock.sleep(40.0)
         await relabel(world, {"gpustack.ai/managed": "true", CPU: "true"})
         await world.until_serves(CPUS)
+        assert not was_drained(world)
+
+    in_world(story)
+
+
+@pytest.mark.parametrize("comes_back", [True, False], ids=["they come back", "they stay away"])
+def test_levels_that_are_published_and_leave_a_node_are_waited_for_a_minute(comes_back: bool) -> None:
+    async def story(world: World) -> None:
+        await world.node("n1")
+        text = f"apiVersion: topology.gpustack.ai/v1alpha1\nrevision: r1\nnodes:\n  n1: {{{REGION}: north, {ZONE}: a}}"
+        name = {"name": "hall", "namespace": "gpustack-system"}
+        await world.put({"apiVersion": "v1", "kind": "ConfigMap", "metadata": name, "data": {"snapshot": text}})
+        await world.source(REGION, ZONE, configMap={"configMapRef": name, "key": "snapshot", "maxStaleness": "1h"})
+        await world.queue()
+        await world.start()
+        await world.until_serves(CPUS)
+        await world.workload("w1")
+        await world.until(lambda: world.reserved("w1"), what="the Workload is admitted")
+        world.nfd.away = True
+        await world.label("n1", region=None, zone=None)
+        await world.clock.sleep(40.0)
+        if not comes_back:
+            await world.until_serves({flavor_name(HOSTNAME_ONLY): "4"})
+            return
+        await world.label("n1", region="north", zone="a")
+        await world.until_serves(CPUS)
+        await world.clock.sleep(30.0)
         assert not was_drained(world)
 
     in_world(story)
