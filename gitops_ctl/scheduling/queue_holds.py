@@ -66,7 +66,9 @@ def carried_out(queue: Queue) -> Managed | None:
     is_applied = _plain(managed.policy) == queue.applied
     done = {APPLIED_POLICY: queue.wanted}
     if managed.groups:
-        return replace(managed, policy=queue.wanted, marks=managed.marks_with(done)) if is_applied else None
+        # Opened by hand before Git followed: the old hold of Git is over, or the next one of an administrator would be taken for it.
+        is_due = is_applied or (managed.is_open and queue.wanted == NONE)
+        return replace(managed, policy=queue.wanted, marks=managed.marks_with(done)) if is_due else None
     if not is_applied and EMPTY_HOLD not in managed.marks:
         return None
     if queue.wanted == NONE:

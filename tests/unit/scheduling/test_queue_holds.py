@@ -116,6 +116,15 @@ def test_a_queue_with_groups_follows_git_only_from_what_was_applied():
     assert [event.reason for event in foreign.events] == ["NotFromGit"]
 
 
+@pytest.mark.parametrize("lifted", ["Hold", "HoldAndDrain"])
+def test_a_hold_of_git_that_was_lifted_by_hand_first_is_over_when_git_follows(lifted):
+    followed = step(queue("None", {**OURS, APPLIED: lifted}, a=4), plan(a=4))
+    assert (followed.events, followed.write.policy) == ((), "None")
+    marks = followed.write.marks
+    assert step(queue(lifted, marks, a=4), plan(a=4)).write is None  # an administrator's stays
+    assert step(queue("None", {**marks, WANTED: lifted}, a=4), plan(a=4)).write.policy == lifted
+
+
 def test_an_administrators_hold_of_an_empty_queue_is_not_taken_for_ours():
     found = step(queue("Hold", {WANTED: "HoldAndDrain"}), plan())
     assert found.write is None
