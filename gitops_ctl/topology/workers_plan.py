@@ -170,7 +170,9 @@ def _rights(tenant: Tenant, plane: Plane, options: Options) -> Iterable[tuple[st
         return
     yield f"{everywhere}-read", "network-management-global-read", ""
     yield account, f"network-management-{word}", tenant.namespace
-    yield f"{account}-leases", f"network-management-lease-{word}", tenant.lease_namespace
+    # The workers of every namespace have one account name: where Leases lie together, it alone tells no two bindings apart.
+    leases = account if tenant.lease_namespace == tenant.namespace else everywhere
+    yield f"{leases}-leases", f"network-management-lease-{word}", tenant.lease_namespace
 
 
 _WORDS: Final = {Access.READ_WRITE: "read-write", Access.READ_ONLY: "read-only", Access.DISABLED: "read-only"}

@@ -57,6 +57,14 @@ def objects(options: Options = OPTIONS, tenant: Tenant = TENANT) -> dict[str, An
     return {f"{one.resource.gvk.kind}/{one.name}": one.tree for one in wanted_objects(tenant, options)}
 
 
+def test_namespaces_whose_leases_are_in_one_place_share_no_object() -> None:
+    ours, theirs = (
+        {(one.resource, one.namespace, one.name) for one in wanted_objects(tenant, OPTIONS)}
+        for tenant in (TENANT, replace(TENANT, namespace="other"))
+    )
+    assert not ours & theirs
+
+
 def test_a_worker_can_pull_its_image_and_write_its_journal() -> None:
     deployed = objects(replace(OPTIONS, worker_pull_secrets=("registry",)))[f"Deployment/{NETWORK_ACCOUNT}"]
     spec = deployed["spec"]["template"]["spec"]
