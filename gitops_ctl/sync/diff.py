@@ -6,6 +6,7 @@ names say that they are secret are never shown.
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from difflib import unified_diff
 from typing import Final
 
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
@@ -141,8 +142,16 @@ def last_writer(tree: JsonObject, *, but: str) -> str:
 
 
 def rendered(found: Sequence[Difference]) -> list[str]:
-    """One line per difference, for people: place, live value, wanted value."""
-    return [f"{item.pointer}: {_shown(item.live)} -> {_shown(item.wanted)}" for item in found]
+    """For people: place, live value and wanted value in one line; of a text of several lines the changed ones, as Git shows them."""
+    return [line for item in found for line in _lines_of(item)]
+
+
+def _lines_of(item: Difference) -> list[str]:
+    live, wanted = item.live, item.wanted
+    if not (isinstance(live, str) and isinstance(wanted, str) and "\n" in live + wanted):
+        return [f"{item.pointer}: {_shown(live)} -> {_shown(wanted)}"]
+    hunks = list(unified_diff(live.split("\n"), wanted.split("\n"), lineterm=""))[2:]  # without the names of files
+    return [f"{item.pointer}:", *(f"  {line}" for line in hunks or ["differs in what is not shown"])]
 
 
 def _shown(value: JsonValue) -> str:

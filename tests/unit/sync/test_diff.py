@@ -103,3 +103,16 @@ def test_the_last_writer_is_the_newest_manager_that_is_not_ours() -> None:
     tree = {"metadata": {"managedFields": managers}}
     assert last_writer(tree, but="gitops-ctl") == "kubectl-edit"
     assert last_writer({}, but="gitops-ctl") == ""
+
+
+def test_of_a_text_of_many_lines_the_changed_ones_are_shown_with_their_neighbours() -> None:
+    text = "".join(f"vlan {number}\n" for number in range(1, 100))
+    lines = rendered(differences(an(data={"config": text}), an(data={"config": text.replace("vlan 50", "vlan 500")})))
+    assert lines[:2] == ["/data/config:", "  @@ -47,7 +47,7 @@"]
+    assert lines[4:8] == ["   vlan 49", "  -vlan 50", "  +vlan 500", "   vlan 51"]
+    assert len(lines) == 10
+
+
+def test_a_text_that_differs_only_in_a_secret_says_so_and_shows_none() -> None:
+    live, wanted = (an(data={"config": f"host: a\npassword: {word}\n"}) for word in ("hunter2-old", "hunter2-new"))
+    assert rendered(differences(live, wanted)) == ["/data/config:", "  differs in what is not shown"]
