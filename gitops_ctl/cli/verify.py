@@ -5,6 +5,8 @@ not; offline.
 """
 
 from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
 
@@ -16,12 +18,15 @@ from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
 from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.report import COLUMNS, to_json, to_row
 from gitops_ctl.trust.survey import CommitReport, newly_revoked, survey
 
 EXIT_REFUSED = 1
+_PUSHED_COMMITS = 100
+"""How far below the upstream branch a refused commit is looked for; a source that stands still is noticed sooner."""
 
 
 class _Verifications(DefaultGroup):
@@ -61,6 +66,13 @@ def commits(
         request = checkout.request(RangeText(range_text, root), policy_path=policy_path, now=SystemClock().wall())
         times = _commit_times(checkout) if commit_time else None
         reports = _reports(checkout.store, request=request, first_seen=times)
+        pushed = _refused_upstream(checkout, request) if range_text is None else None
+    if pushed is not None:
+        say(
+            f"warning: {pushed.commit[:12]}, which is pushed already, is refused ({pushed.verdict}).  Nothing above it is accepted, a revert neither:",
+            "  `gitops-ctl status` says how to take it back.  If a later commit is pinned as the root, name that with --root.",
+            err=True,
+        )
     if not reports:
         say(_nothing(request), err=True)
     elif request.accepted is None and root is None and output in (Format.TABLE, Format.WIDE):
@@ -78,6 +90,28 @@ def _reports(
     fallen = {report.commit: report for report in newly_revoked(store, request=request, cache=cache)}
     reports = [fallen.pop(report.commit, report) for report in reports]
     return [*fallen.values(), *reports]
+
+
+def _refused_upstream(checkout: Checkout, request: RangeRequest) -> CommitReport | None:
+    """The oldest refused commit among the newest ones below the range.
+
+    By their own dates, since a key may have run out after the controller saw them.
+    """
+    store, tip = checkout.store, request.accepted
+    if tip is None:
+        return None
+    base = tip
+    for _ in range(_PUSHED_COMMITS):
+        parents = store.links(base).parents
+        if base == request.root.commit or not parents or not store.contains(parents[0]):
+            break
+        base = parents[0]
+    below = replace(request, accepted=base, tip=tip)
+    reports = survey(store, request=below, cache=VerdictCache(), first_seen=_commit_times(checkout))
+    # What this clone cannot show, or only a forge can, is no refusal.
+    with suppress(GitopsError):
+        return next((one for one in reports if one.refused and not one.refused.is_pending), None)
+    return None
 
 
 def _nothing(request: RangeRequest) -> str:

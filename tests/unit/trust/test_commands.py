@@ -59,16 +59,31 @@ def test_verify_of_a_range_starts_after_its_first_commit(story: Story, team: Tea
     assert [told["commit"] for told in found["commits"]] == [second]
 
 
-def test_verify_without_a_range_starts_at_the_upstream_branch(story: Story, team: Team, tmp_path: Path, capsys) -> None:
-    story.repo.commit({A: config_map("a")}, signer=team["ann"])
-    clone = RepoBuilder(tmp_path / "clone")
+def _clone(story: Story, folder: Path) -> RepoBuilder:
+    clone = RepoBuilder(folder)
     clone.git("remote", "add", "origin", story.repo.url)
     clone.git("fetch", "--quiet", "origin")
     clone.git("reset", "--quiet", "--hard", "origin/main")
     clone.git("branch", "--quiet", "--set-upstream-to=origin/main")
+    return clone
+
+
+def test_verify_without_a_range_starts_at_the_upstream_branch(story: Story, team: Team, tmp_path: Path, capsys) -> None:
+    story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    clone = _clone(story, tmp_path / "clone")
     mine = clone.commit({A: config_map("a", x="mine")}, signer=team["ann"])
     found = _json(capsys, "verify", "-C", str(clone.path))
     assert [told["commit"] for told in found["commits"]] == [mine]
+
+
+def test_verify_warns_that_a_revert_does_not_clear_a_pushed_refusal(
+    story: Story, team: Team, tmp_path: Path, capsys
+) -> None:
+    unsigned = story.repo.commit({A: config_map("a")})
+    clone = _clone(story, tmp_path / "clone")
+    clone.commit({A: config_map("a", x="back")}, signer=team["ann"])
+    run(["verify", "-C", str(clone.path)])
+    assert f"warning: {unsigned[:12]}, which is pushed already, is refused (Unsigned)" in capsys.readouterr().err
 
 
 def test_verify_shows_a_table_and_a_merged_in_commit_is_indented(story: Story, team: Team, capsys) -> None:
@@ -91,13 +106,9 @@ def test_verify_of_the_root_says_that_nothing_was_judged(story: Story, capsys) -
 
 def test_verify_with_nothing_new_names_the_upstream_branch(story: Story, team: Team, tmp_path: Path, capsys) -> None:
     tip = story.repo.commit({A: config_map("a")}, signer=team["ann"])
-    clone = RepoBuilder(tmp_path / "clone")
-    clone.git("remote", "add", "origin", story.repo.url)
-    clone.git("fetch", "--quiet", "origin")
-    clone.git("reset", "--quiet", "--hard", "origin/main")
-    clone.git("branch", "--quiet", "--set-upstream-to=origin/main")
+    clone = _clone(story, tmp_path / "clone")
     assert run(["verify", "-C", str(clone.path)]) == 0
-    assert f"nothing to judge: {tip} is at the upstream branch" in capsys.readouterr().err
+    assert capsys.readouterr().err.startswith(f"nothing to judge: {tip} is at the upstream branch")
 
 
 def test_verify_before_the_first_commit_says_to_commit(tmp_path: Path, capsys) -> None:
