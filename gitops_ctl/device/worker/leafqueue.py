@@ -32,7 +32,12 @@ def holder_of(leaves: tuple[Leaf, ...], asking: Leaf) -> str:
 
 
 def _is_waiting(leaf: Leaf) -> bool:
-    """The tombstones of a campaign that failed or is fenced stay, and wait for nothing."""
+    """The tombstones of a campaign that failed or is fenced stay, and wait for nothing.
+
+    Nor does a leaf whose admission was cut off: it gets one only with the lock of the device, which the leaf behind it holds.
+    """
+    if leaf.admission is None and not leaf.claims:
+        return False
     return not (leaf.is_outcome_resolved or leaf.is_given_back or leaf.is_given_up)
 
 

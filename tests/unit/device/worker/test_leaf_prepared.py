@@ -159,8 +159,9 @@ async def test_an_invalidation_of_another_receipt_is_refused(build):
 # ---- the queue ----
 
 
-def a_leaf(name, *, phase="", started="", created=1, claims=(), prepared_uid="", device="edge-1"):
+def a_leaf(name, *, phase="", started="", created=1, claims=(), prepared_uid="", device="edge-1", state="Granted"):
     status = {"phase": phase, "startTime": started, "managedMutationClaims": [{"stage": stage} for stage in claims]}
+    status["managerAdmission"] = state and {"state": state}
     ended = {"completionTime": ago(0)} if phase in ("Prepared", "Succeeded", "Failed") else {}
     settled = {"conditions": [{"type": "DeviceMutationSettled", "status": "True"}]} if ended else {}
     return leaf_of(
@@ -196,6 +197,12 @@ def a_leaf(name, *, phase="", started="", created=1, claims=(), prepared_uid="",
 def test_one_leaf_of_a_device_works_at_a_time_and_which_one_is_decided_by_a_fixed_order(others, first):
     asking = a_leaf("b")
     assert holder_of((asking, *others), asking) == first
+
+
+@pytest.mark.parametrize(("claims", "first"), [((), "b"), (("PrimaryInstall",), "a")], ids=["bare", "restored claim"])
+def test_a_leaf_that_never_got_its_admission_holds_the_queue_only_with_a_claim(claims, first):
+    asking = a_leaf("b")
+    assert holder_of((a_leaf("a", created=0, claims=claims, state=""), asking), asking) == first
 
 
 def test_the_activation_of_a_prepared_leaf_passes_it():
