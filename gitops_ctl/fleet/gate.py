@@ -143,7 +143,7 @@ def _identity_problems(leaf: Leaf, device: Device, node: NodeSeen | None, runtim
         yield "the leaf is bound to another device"
     if bound.device_uid != device.uid:
         yield "the CiscoDevice was made anew since the leaf was bound"
-    if bound.device_generation != device.generation:
+    if not leaf.accepts_generation(device.generation):
         yield f"the CiscoDevice has generation {device.generation}, the leaf is bound to {bound.device_generation}"
     if device.driver.upper() != DRIVER_XE:
         yield f"the driver of the device is {device.driver!r}, not {DRIVER_XE}"

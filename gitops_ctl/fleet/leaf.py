@@ -248,6 +248,15 @@ class Leaf:
         by_epoch = self.admission is not None and self.admission.revocation_reason == "PolicyEpochTransition"
         return by_epoch and self.is_given_up and not (self.is_terminal or self.deleting or self.recovery)
 
+    def accepts_generation(self, generation: int) -> bool:
+        """Whether the device may be reached as that generation of its spec describes it.
+
+        A prepared device has no lock, so its spec can change.  Giving the preparation up only reads, and is the one way to free it (12.5).
+        """
+        bound = self.binding.device_generation
+        is_asked = self.phase == "Prepared" and self.is_given_back and "managerInvalidation" in self.status
+        return generation == bound or (is_asked and generation > bound)
+
     def claim(self, stage: str) -> Claim | None:
         """The claim of that stage."""
         return next((found for found in self.claims if found.stage == stage), None)

@@ -70,8 +70,8 @@ class Executor:
                 raise
             material, is_current = place.material, False
         opening, source_problem = await self._source(leaf)
-        bound = leaf.binding
-        is_bound_to = material.made_for == (bound.device_uid, bound.device_generation)
+        uid, generation = material.made_for
+        is_bound_to = uid == leaf.binding.device_uid and leaf.accepts_generation(generation)
         who = self._equipment.who
         return Access(
             runtime=Runtime(

@@ -21,6 +21,7 @@ from tests.support.admission_world import DEVICES, LEAVES
 from tests.support.device_planes import HOST_KEY
 from tests.support.leaf_world import POD, LeafWorld
 from tests.support.rollout_planning import NAMESPACE, ago
+from tests.unit.device.worker.test_leaf_prepared import PREPARE, ask_invalidation
 
 SECRETS, LEASES = ("", "secrets"), ("coordination.k8s.io", "leases")
 LEASE = mutation_lease_name(NAMESPACE, "edge-1")
@@ -30,8 +31,8 @@ DIGEST = f"sha256:{'4' * 64}"
 class ExecutorWorld(LeafWorld):
     """A leaf whose worker reads Secrets and takes the Lease itself."""
 
-    def __init__(self, folder):
-        super().__init__(folder)
+    def __init__(self, folder, plan=None):
+        super().__init__(folder, plan=plan)
         self.change(DEVICES, "edge-1", "spec", "credentialSecretRef", to={"name": "login"})
         self.change(DEVICES, "edge-1", "spec", "gnoi", to={"transportSecurity": "plaintext"})
         self.log_in("one")
@@ -163,6 +164,28 @@ async def test_a_device_is_not_reached_at_an_address_that_is_older_than_the_upgr
         while (await step()) is not None:
             pass
     assert world.status["phase"] == "Succeeded", world.status
+
+
+async def test_a_preparation_is_given_up_after_an_edit_of_its_device_if_the_same_chassis_answers(tmp_path):
+    world = ExecutorWorld(tmp_path, PREPARE)
+    await world.grant()
+    world.prove()
+    async with world.executing() as step:
+        await step()
+        world.acknowledge_session()
+        await step()
+        generation = world.tree(DEVICES, "edge-1")["metadata"]["generation"]
+        world.change(DEVICES, "edge-1", "metadata", "generation", to=generation + 1)
+        ask_invalidation(world)
+        with world.switch.change() as device:
+            serial, device["serial"] = device["serial"], "ANOTHER"
+        await step()
+        assert (world.status["phase"], world.condition("Ready")["reason"]) == ("Prepared", "InvalidationPending")
+        with world.switch.change() as device:
+            device["serial"] = serial
+        await step()
+    world.journal.close()
+    assert (world.status["phase"], world.mutations()) == ("PreparedInvalidated", ["Install"])
 
 
 async def test_the_chassis_that_answers_has_to_be_the_one_of_the_grant(world):
