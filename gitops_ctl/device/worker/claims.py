@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import Conflict, GitopsError, TransientError
 from gitops_ctl.core.jsonvalue import JsonObject, bool_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device import preflightchecks
+from gitops_ctl.device.gnoi import Standby
 from gitops_ctl.device.journalrecords import Claim, Step
 from gitops_ctl.device.operational import Seen
 from gitops_ctl.device.worker import leafstatus
@@ -267,11 +268,11 @@ async def _quiescent(work: Work, stage: str) -> Denial | None:
 def _foreign_unrest(leaf: Leaf, stage: str, seen: Look) -> str:
     """Why the device is not at rest, apart from what the claims of the leaf bring about; empty when it is.
 
-    Between two installs the supervisors may disagree about the target.  Between two activations they run two versions, and what is ours
-    cannot be told from what is not.
+    Between two installs the supervisors may disagree about the target.  Between two activations they run two versions, and only a
+    running operation can be told from what is ours: that of the standby was seen to end.
     """
     if stage == "PrimaryActivation" and leaf.claim("StandbyActivation") is not None:
-        return ""
+        return "an install operation is in progress" if seen.install.value.operation else ""
     if stage in ACTIVATIONS:
         return seen.unrest
     state = seen.install.value
@@ -282,7 +283,7 @@ def _foreign_unrest(leaf: Leaf, stage: str, seen: Look) -> str:
 async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denial | None:
     """What the preflight found in order and may not be so any more: before the first claim, and before every reload (9.4)."""
     assert seen.verified is not None
-    if bool_at(work.leaf.status, "individualSupervisorInstall") and (why := standby_problem(seen.verified.standby)):
+    if why := _standby_unfit(work.leaf, stage, seen.verified.standby):
         return Denial("StandbyUnavailable", why)
     if not is_first and stage not in ACTIVATIONS:
         return None
@@ -296,6 +297,15 @@ async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denia
     )
     bad = next((one for one in checks if one.blocks), None)
     return Denial(bad.reason, bad.message) if bad is not None else None
+
+
+def _standby_unfit(leaf: Leaf, stage: str, standby: Standby) -> str:
+    """Why a supervisor that is upgraded on its own is not ready for the stage: it takes over when the active one reloads."""
+    if not bool_at(leaf.status, "individualSupervisorInstall"):
+        return ""
+    fell_back = stage == "PrimaryActivation" and not matches_target(standby.version, leaf.target_version)
+    why = f"the standby supervisor runs {standby.version}, not {leaf.target_version} any more"
+    return standby_problem(standby) or (why if fell_back else "")
 
 
 def _third_version(work: Work, seen: Look, previous: str) -> Denial | None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.leaf_world import NEW, ODD
+from tests.support.leaf_world import NEW, ODD, OLD
 
 UNSAVED = '<native xmlns="http://cisco.com/ns/yang/Cisco-IOS-XE-native"><hostname>renamed</hostname></native>'
 
@@ -149,3 +149,42 @@ async def test_an_activation_of_the_target_that_somebody_else_began_holds_back_o
     await world.grant()
     after(world, "Install", 1, lambda device: device.update(pending=NEW))
     await held_back(world, "DeviceNotQuiescent", ["Install"])
+
+
+async def paused_between_supervisors(build):
+    """The standby runs the target, and the activation of the other supervisor is next."""
+    world = build(layout="individual")
+    await world.grant()
+    after(world, "Activate", 1, lambda _: world.set_leaf("status", "managerControl", "pause", to=True))
+    await world.run(hours=0.12)
+    assert world.status["standbySupervisorActivated"]
+    return world
+
+
+def resume(world):
+    world.set_leaf("status", "managerControl", "pause", to=False)
+
+
+async def test_the_active_supervisor_is_not_reloaded_after_the_standby_fell_back(build):
+    world = await paused_between_supervisors(build)
+    with world.switch.change() as device:
+        device["supervisors"][1].update(running=OLD, next=OLD)
+    resume(world)
+    await world.step()
+    assert world.condition("Ready")["reason"] == "StandbyUnavailable"
+    await world.run(hours=1)
+    assert (world.status["phase"], world.mutations()) == ("Failed", ["Install", "Install", "Activate"])
+
+
+async def test_the_active_supervisor_is_reloaded_only_after_an_operation_of_somebody_else(build):
+    world = await paused_between_supervisors(build)
+    with world.switch.change() as device:
+        begin_an_operation(device)
+    resume(world)
+    await world.step()
+    assert world.condition("Ready")["reason"] == "DeviceNotQuiescent"
+    assert world.mutations() == ["Install", "Install", "Activate"]
+    with world.switch.change() as device:
+        device["operation"] = None
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
