@@ -31,8 +31,12 @@ def install_deadline(leaf: Leaf) -> datetime | None:
 
 
 def activation_deadline(leaf: Leaf) -> datetime | None:
-    """Of activation, reachability, verification and install commit, from the first activation claim on."""
-    return _after(leaf, "activationControlStartTime", reboot_s(leaf))
+    """Of activation, reachability, verification and install commit, from the first activation claim on.
+
+    The active supervisor has to be claimed within it, and begins it anew: a reload that is not committed is followed by another (ADR 0020).
+    """
+    seconds = reboot_s(leaf)
+    return _after(leaf, "activationStartTime", seconds) or _after(leaf, "activationControlStartTime", seconds)
 
 
 def rollback_deadline(leaf: Leaf) -> datetime | None:

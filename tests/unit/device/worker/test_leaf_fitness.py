@@ -188,3 +188,12 @@ async def test_the_active_supervisor_is_reloaded_only_after_an_operation_of_some
         device["operation"] = None
     await world.run()
     assert world.status["phase"] == "Succeeded"
+
+
+async def test_an_active_supervisor_that_is_activated_late_has_the_time_to_come_back_and_be_committed(build):
+    world = await paused_between_supervisors(build)
+    world.clock.now_s += 1800 - 0.12 * 3600 - 180
+    resume(world)
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
+    assert world.mutations() == ["Install", "Install", "Activate", "Activate", "Commit"]
