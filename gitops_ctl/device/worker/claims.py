@@ -18,7 +18,7 @@ from gitops_ctl.device.gnoi import Standby
 from gitops_ctl.device.journalrecords import Claim, Step
 from gitops_ctl.device.operational import Seen
 from gitops_ctl.device.worker import leafstatus
-from gitops_ctl.device.worker.deadlines import window_problem
+from gitops_ctl.device.worker.deadlines import activation_deadline, is_over, window_problem
 from gitops_ctl.device.worker.history import history_problem
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, MARKERS, claim_of, key_of
 from gitops_ctl.device.worker.leafwork import Work
@@ -188,7 +188,9 @@ def _history_problem(work: Work, device: Device | None) -> str:
 
 async def _window(work: Work, stage: str) -> Denial | None:
     is_first = {one.stage for one in work.leaf.claims} <= {stage}
-    if not is_first and stage not in _WINDOWED:
+    # The way back belongs to its activation and outlasts the window; after that time nobody expects a reload any more (ADR 0020).
+    is_late_back = stage == "RollbackActivation" and is_over(activation_deadline(work.leaf), work.now)
+    if not (is_first or is_late_back or stage in _WINDOWED):
         return None
     why, is_final = window_problem(work.leaf, work.now)
     return Denial("MaintenanceWindowClosed" if is_final else "MaintenanceWindowNotOpen", why, is_final) if why else None

@@ -9,10 +9,15 @@ from collections.abc import Iterator, Mapping, Sequence
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.jsonvalue import bool_at, int_at, object_at, text_at
 from gitops_ctl.fleet.evidence import Rules
+from gitops_ctl.fleet.leaf import PREPARE_ONLY
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
 from gitops_ctl.rollout.proposals.platforms import PROFILES, unverified
 
 _MOST_NAMES = 10
+_OUTSIDE = (
+    "no device begins its upgrade or is activated outside it, but what began may go on after its end: "
+    "installation, reboot, commit, and a rollback within the timeout for the reboot"
+)
 
 
 def plan_lines(campaign: CampaignState, allowed: Mapping[str, Sequence[str]]) -> Iterator[str]:
@@ -60,7 +65,9 @@ def _times(campaign: CampaignState) -> Iterator[str]:
     window = object_at(plan.tree, "maintenanceWindow")
     begins, ends = text_at(window, "notBefore"), text_at(window, "notAfter")
     if begins or ends:
-        yield f"Maintenance window: {' '.join(filter(None, (begins and f'from {begins}', ends and f'until {ends}')))}; no device is changed outside it"
+        yield f"Maintenance window: {' '.join(filter(None, (begins and f'from {begins}', ends and f'until {ends}')))}; {_OUTSIDE}"
+        if plan.strategy == PREPARE_ONLY:
+            yield "The activation is approved later, with a window of its own"
     else:
         yield "Maintenance window: none; the first device is changed right after the approval"
     yield (

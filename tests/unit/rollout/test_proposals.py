@@ -122,6 +122,7 @@ def test_the_window_and_the_rollback_are_told_also_when_there_is_none() -> None:
     window = {"notBefore": "2026-12-01T22:00:00Z", "notAfter": "2026-12-02T02:00:00Z"}
     text = text_of(campaign(maintenanceWindow=window, rollbackOnFailure=False))
     assert "Maintenance window: from 2026-12-01T22:00:00Z until 2026-12-02T02:00:00Z; no device" in text
+    assert "what began may go on after its end" in text
     assert "Rollback: off;" in text
 
 

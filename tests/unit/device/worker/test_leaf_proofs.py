@@ -376,3 +376,21 @@ async def test_a_paused_campaign_says_that_it_holds_the_way_back(build):
     await world.run(hours=0.3)
     assert world.condition("Ready")["reason"] == "RollbackHeld"
     assert world.mutations() == ["Install", "Activate"]
+
+
+@pytest.mark.parametrize(
+    ("window_s", "pause_s", "goes_back"),
+    [(120, 600, True), (7200, 3600, True), (120, 3600, False)],
+    ids=["in time", "in the window", "after both"],
+)
+async def test_no_way_back_is_sent_once_the_window_and_the_time_of_the_activation_are_both_over(
+    build, window_s, pause_s, goes_back
+):
+    world = build(plan={"maintenanceWindow": {"notBefore": ago(60), "notAfter": ago(-window_s)}})
+    await world.grant()
+    on(world, "Activate", lambda: into(world, ODD), when="after")
+    await world.step()
+    world.clock.now_s += pause_s
+    await world.step()
+    assert world.mutations().count("Activate") == (2 if goes_back else 1)
+    assert world.status.get("failureReason") == (None if goes_back else "MaintenanceWindowClosed")
