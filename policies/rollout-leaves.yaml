@@ -1,5 +1,5 @@
 # A leaf is one operation on one device.  Only the manager makes one, bound to everything that it was admitted for; the binding stays as it is,
-# except that the manager names another Pod of the worker when there is one, and marks the leaf as halted for a time.
+# except that the manager names another Pod of the worker when there is one, and marks the leaf as halted or over budget for a time.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -29,7 +29,7 @@ spec:
     - name: ofManager
       expression: >-
         ['app-worker-username', 'app-worker-pod-name', 'app-worker-pod-uid', 'app-worker-config-revision', 'network-worker-pod-name',
-         'network-worker-pod-uid', 'halted'].map(name, 'topology.cisco.vk/' + name)
+         'network-worker-pod-uid', 'halted', 'over-budget'].map(name, 'topology.cisco.vk/' + name)
     - name: missing
       expression: >-
         oldObject != null ? [] :

@@ -9716,7 +9716,7 @@ spec:
     expression: 'oldObject != null && has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}'
   - name: ofManager
     expression: "['app-worker-username', 'app-worker-pod-name', 'app-worker-pod-uid', 'app-worker-config-revision', 'network-worker-pod-name',\n
-      'network-worker-pod-uid', 'halted'].map(name, 'topology.cisco.vk/' + name)"
+      'network-worker-pod-uid', 'halted', 'over-budget'].map(name, 'topology.cisco.vk/' + name)"
   - name: missing
     expression: "oldObject != null ? [] : ['managed', 'campaign-namespace', 'campaign-name', 'campaign-uid', 'plan-hash',
       'ledger-uid', 'reservation-id', 'device-namespace',\n 'device-name', 'device-uid', 'device-generation', 'node-name',

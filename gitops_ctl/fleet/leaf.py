@@ -222,6 +222,16 @@ class Leaf:
         return names.HALTED in self.annotations
 
     @property
+    def over_budget(self) -> str:
+        """Why the manager keeps it from its first activation for the time being; empty when it does not."""
+        return self.annotations.get(names.OVER_BUDGET, "")
+
+    @property
+    def has_activation_claim(self) -> bool:
+        """Whether a reload may have begun."""
+        return any(claim.stage in ACTIVATIONS for claim in self.claims)
+
+    @property
     def has_unresolved_claim(self) -> bool:
         """Whether the device may have been changed and no outcome is proven."""
         return bool(self.claims) and not self.settled

@@ -153,6 +153,7 @@ PREPARED_UPGRADE_UID: Final = "topology.cisco.vk/prepared-upgrade-uid"  # decisi
 PREPARED_RECEIPT_HASH: Final = "topology.cisco.vk/prepared-receipt-hash"  # decision 4: the receipt that is activated
 ACTIVATION_HASH: Final = "topology.cisco.vk/activation-authorization-hash"  # decision 4: what was authorised
 HALTED: Final = "topology.cisco.vk/halted"  # on a granted leaf, while no accepted revision stands behind its campaign
+OVER_BUDGET: Final = "topology.cisco.vk/over-budget"  # on a granted leaf: the budget that has no room for its reload
 MUTATION_LEASE: Final = "device-disruptive-mutation"  # decision 6: also the last part of what the suffix is made from
 PROTECTION_REASONS: Final = ("CriticalService", "SingletonPath")  # decision 7: no other reason is accepted
 POLICY_SEMANTIC_MEMBERS: Final = (

@@ -224,6 +224,7 @@ ALLOWED: dict[str, Row] = {
     "the manager makes a leaf": Row("manager", LEAVES, new_leaf),
     "the manager names another Pod of a leaf": Row("manager", f"{LEAVES}/bound", marks(network_worker_pod_uid="p")),
     "the manager halts a leaf": Row("manager", f"{LEAVES}/bound", marks(halted="true")),
+    "the manager holds a reload back": Row("manager", f"{LEAVES}/bound", marks(over_budget="1 of 1 unavailable")),
     "the manager grants": Row("manager", f"{LEAVES}/bound/status", status(managerAdmission=an_admission("Granted"))),
     "the manager publishes a plan": Row("manager", f"{ROLLOUTS}/going/status", status(frozenPlan=a_frozen_plan())),
     "the manager locks a device": Row("manager", f"{DEVICES}/free/status", status(topologyLock=a_lock())),

@@ -21,7 +21,7 @@ from gitops_ctl.rollout.campaign.validation import admissible, lock_claim
 from gitops_ctl.rollout.ledger.lock import judged as lock_judged
 from gitops_ctl.rollout.plan.campaign_state import CampaignState
 from gitops_ctl.rollout.plan.targets import Target
-from gitops_ctl.rollout.refusal import Refusal
+from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.grant import ready_for_grant
 from gitops_ctl.rollout.steps.release import HISTORY_LOST
 from gitops_ctl.rollout.steps.settlement import After, Open, Soaking, judged, soak_s
@@ -98,7 +98,7 @@ def _of_leaf(
         case "Revoked":
             return _revoked(seen, leaf)
         case _:
-            return _ungranted(seen, campaign, target, leaf)
+            return _ungranted(seen, campaign, target, leaf, standing)
 
 
 def _failure(leaf: Leaf) -> Unmet:
@@ -129,7 +129,9 @@ def _soaking_since(standing: TargetStanding | None) -> datetime | None:
     return from_rfc3339(standing.since) if standing is not None and soaks else None
 
 
-def _ungranted(seen: Seen, campaign: CampaignState, target: Target, leaf: Leaf) -> Unmet:
+def _ungranted(
+    seen: Seen, campaign: CampaignState, target: Target, leaf: Leaf, standing: TargetStanding | None
+) -> Unmet:
     device = seen.devices.get(target.device_uid)
     if device is None:
         return Unmet("TargetChanged", f"there is no CiscoDevice {target.device_name} of the frozen UID any more")
@@ -137,6 +139,8 @@ def _ungranted(seen: Seen, campaign: CampaignState, target: Target, leaf: Leaf) 
     if isinstance(found, Refusal):
         hint = "" if leaf.worker_control is not None else "see whether the network worker of the namespace runs"
         return Unmet(found.reason, found.message, hint)
+    if standing is not None and standing.reason == Reason.UNAVAILABLE_BUDGET:
+        return Unmet(standing.reason, standing.message)
     return Unmet(SOON, "its worker agreed: the next pass grants it, unless the campaign is paused or halted")
 
 

@@ -196,6 +196,13 @@ async def _window(work: Work, stage: str) -> Denial | None:
     return Denial("MaintenanceWindowClosed" if is_final else "MaintenanceWindowNotOpen", why, is_final) if why else None
 
 
+async def _room(work: Work, stage: str) -> Denial | None:
+    """Only the first activation waits: an install takes no device away, and one that is half activated has to go on."""
+    leaf = work.leaf
+    waits = leaf.over_budget and stage in ACTIVATIONS and not leaf.has_activation_claim
+    return Denial("UnavailableBudgetExhausted", leaf.over_budget) if waits else None
+
+
 async def _maintenance(work: Work, _stage: str) -> Denial | None:
     if await work.access.maintenance.ask(work.leaf):
         return None
@@ -318,5 +325,5 @@ def _third_version(work: Work, seen: Look, previous: str) -> Denial | None:
     return Denial("DeviceNotQuiescent", why) if why else None
 
 
-_EARLY: Final[tuple[_Check, ...]] = (_journal, _window, _maintenance, _authority, _siblings, _pods, _inventory)
+_EARLY: Final[tuple[_Check, ...]] = (_journal, _window, _room, _maintenance, _authority, _siblings, _pods, _inventory)
 """What can be missing for long."""

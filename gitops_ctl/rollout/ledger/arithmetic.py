@@ -6,7 +6,7 @@ that says nothing about a domain counts in every value of it.
 """
 
 import dataclasses
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -128,6 +128,26 @@ def reserve(ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, request: Rese
     for rule in (_fleet_and_campaign, _in_domains, _in_risk_groups):
         refusal = refusal or rule(ledger, policy, fleet, request)
     return refusal or _inserted(ledger, policy, record)
+
+
+def recounted(
+    ledger: Ledger, policy: EffectivePolicy, fleet: Fleet, record: Reservation, *, apart: Collection[str] = ()
+) -> Refusal | None:
+    """What rules 9, 13 and 14 say about unavailable devices, for a record that stands; neither its chassis nor those `apart` count."""
+    out = {record.physical_id, *apart}
+    others = dataclasses.replace(
+        ledger, reservations=tuple(one for one in ledger.reservations if one.physical_id not in out)
+    )
+    away = Fleet(fleet.members, tuple(one for one in fleet.unavailable if one.physical_id not in out))
+    limits = dataclasses.replace(
+        policy,
+        fleet=Limits(unavailable=policy.fleet.unavailable),
+        domains={key: Limits(unavailable=one.unavailable) for key, one in policy.domains.items()},
+        risk_groups={name: Limits(unavailable=one.unavailable) for name, one in policy.risk_groups.items()},
+    )
+    request = ReserveRequest(record, Limits())
+    found = (rule(others, limits, away, request) for rule in (_fleet_and_campaign, _in_domains, _in_risk_groups))
+    return next((one for one in found if one is not None and one.reason is Reason.UNAVAILABLE_BUDGET), None)
 
 
 def _identity(policy: EffectivePolicy, request: ReserveRequest) -> Refusal | None:

@@ -24,6 +24,7 @@ from gitops_ctl.rollout.plan.campaign_state import CampaignState
 from gitops_ctl.rollout.plan.targets import Target
 from gitops_ctl.rollout.refusal import Reason, Refusal
 from gitops_ctl.rollout.steps.ports import Ports
+from gitops_ctl.rollout.steps.recount import no_room
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,7 +100,7 @@ async def grant(
         checked = await grants.check()
         if isinstance(checked, Refusal):
             return checked
-        return grant_record(
+        return await grants.no_room(ledger, checked) or grant_record(
             ledger,
             checked.which,
             ledger_uid=begun.frozen.ledger_uid,
@@ -120,6 +121,7 @@ class _Checked:
     which: Acquisition
     authority: NetworkAuthority | None
     now: datetime
+    valid: Valid
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,19 +163,26 @@ class _Grant:
         authority = authority_for(valid.device, valid.campaign, facts.now)
         if isinstance(authority, Refusal):
             return authority
-        return _Checked(leaf, tree, which, authority, facts.now)
+        return _Checked(leaf, tree, which, authority, facts.now, valid)
+
+    async def no_room(self, ledger: Ledger, checked: _Checked) -> Refusal | None:
+        """The budget that devices fill which went away since the reservation."""
+        valid = checked.valid
+        return await no_room(self.ports, ledger, valid.policy, valid.fleet, checked.which.reservation_id)
 
     async def write(self) -> Granted | Refusal:
         """The leaf's half: the checks once more, then the write on the version that they saw."""
         checked = await self.check()
         if isinstance(checked, Refusal):
             return checked
-        store = self.ports.ledger(self.begun)
-        record = (await store.read()).get(checked.which.reservation_id)
+        ledger = await self.ports.ledger(self.begun).read()
+        record = ledger.get(checked.which.reservation_id)
         if record is None or record.state != "Granted" or not checked.which.is_of(record):
             return Refusal(Reason.STALE, f"the ledger has no grant for leaf {self.leaf_name} any more")
         if checked.leaf.admission is not None and checked.leaf.admission.state == "Granted":
             return Granted(checked.which, checked.leaf.admission.network)
+        if (full := await self.no_room(ledger, checked)) is not None:
+            return full
         admission: dict[str, JsonValue] = {
             **object_at(checked.tree, "status", "managerAdmission"),
             "state": "Granted",

@@ -20,6 +20,7 @@ from gitops_ctl.rollout.steps.bindings import renew_binding
 from gitops_ctl.rollout.steps.fence import Revocation
 from gitops_ctl.rollout.steps.grant import grant, renew_authority
 from gitops_ctl.rollout.steps.ports import Ports
+from gitops_ctl.rollout.steps.recount import hold_reload
 from gitops_ctl.rollout.steps.release import HISTORY_LOST, history_lost
 from gitops_ctl.rollout.steps.settlement import Open, Soaking, settle_target
 
@@ -93,9 +94,13 @@ class Steps:
 
     async def _running(self, target: Target, leaf: Leaf) -> Stepped:
         await renew_authority(self.ports, self.campaign, target, leaf_name=leaf.name)
+        full = await hold_reload(self.ports, self.campaign, leaf)
         lost = await history_lost(self.ports, leaf.namespace, leaf.device_name)
         if lost is not None:
             return self._refused(target, leaf, TargetPhase.BLOCKED, lost.check, lost)
+        if full:
+            # Not Blocked: that stops admissions, also the unfinished one of a device that this one waits for.
+            return Stepped(self._standing(target, leaf, TargetPhase.RUNNING, Reason.UNAVAILABLE_BUDGET, full))
         return Stepped(self._works(target, leaf))
 
     def conflict(self, plan: LeafPlan, leaf: Leaf) -> Refusal | None:

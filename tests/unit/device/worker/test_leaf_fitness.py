@@ -197,3 +197,19 @@ async def test_an_active_supervisor_that_is_activated_late_has_the_time_to_come_
     await world.run()
     assert world.status["phase"] == "Succeeded"
     assert world.mutations() == ["Install", "Install", "Activate", "Activate", "Commit"]
+
+
+async def test_a_full_budget_holds_back_the_first_activation_and_never_the_second_supervisor(build):
+    def mark(why):
+        world.set_leaf("metadata", "annotations", "topology.cisco.vk/over-budget", to=why)
+
+    world = build(layout="individual")
+    await world.grant()
+    mark("1 of 1 unavailable in the fleet")
+    await world.step()
+    assert world.mutations() == ["Install", "Install"]
+    assert world.condition("Ready")["reason"] == "UnavailableBudgetExhausted"
+    mark(None)
+    after(world, "Activate", 1, lambda _: mark("1 of 1 unavailable in the fleet"))
+    await world.run()
+    assert world.status["phase"] == "Succeeded"
