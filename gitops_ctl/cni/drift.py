@@ -1,10 +1,11 @@
-"""kube-proxy that came back, or went, after a switch has ended: reported, never repaired (cni-switch.md, section 8.4)."""
+"""kube-proxy that came back or went, or Cilium that stepped aside, after a switch: reported, never repaired (cni-switch.md, section 8.4)."""
 
 from collections.abc import Sequence
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.cni.model import Cluster, Drift, Machine, Mode, Operation
+from gitops_ctl.cni.mode import is_asked, shown_value
+from gitops_ctl.cni.model import CiliumSeen, Cluster, Drift, Machine, Mode, Operation
 from gitops_ctl.cni.plan_start import is_reached, newest_of
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.moment import to_rfc3339
@@ -22,18 +23,25 @@ def drift_of(
     newest = newest_of(operations)
     if newest is None or not is_reached(cluster, operations):
         return None
-    proxy = newest.observed.proxy if newest.observed is not None else None
-    if proxy is None:
+    seen = newest.observed
+    if seen is None or seen.proxy is None:
         return cluster.record.drift
-    if proxy.present is (cluster.record.mode is Mode.ENABLED):
+    message = _difference(cluster.record.mode, machines, seen.cilium, has_proxy=seen.proxy.present)
+    if not message:
         return None
-    if cluster.record.mode is Mode.REPLACED:
-        message = f"the DaemonSet kube-proxy is back although Cilium serves Services; {_renderers(machines)}"
-    else:
-        message = "the DaemonSet kube-proxy is gone although it serves Services"
     known = cluster.record.drift
     since = known.since if known is not None else to_rfc3339(now)
     return Drift(REASON, message, since)
+
+
+def _difference(mode: Mode | None, machines: Sequence[Machine], cilium: CiliumSeen | None, *, has_proxy: bool) -> str:
+    if mode is Mode.ENABLED:
+        return "" if has_proxy else "the DaemonSet kube-proxy is gone although it serves Services"
+    if has_proxy:
+        return f"the DaemonSet kube-proxy is back although Cilium serves Services; {_renderers(machines)}"
+    if cilium is None or is_asked(cilium, Mode.REPLACED):
+        return ""
+    return f"live kube-proxy-replacement is {shown_value(cilium)} although kube-proxy is gone; set it to true again"
 
 
 def _renderers(machines: Sequence[Machine]) -> str:

@@ -140,11 +140,21 @@ def lock_broken(operation: Operation, rows: Iterable[Row], open_claims: Iterable
 
 
 def service_failed(operation: Operation, message: str) -> str:
-    """The way back after the removal."""
+    """The Service does not answer after the removal."""
     return (
-        f"the Service kubernetes does not answer the cluster worker: {message or 'no answer'}; the objects of kube-proxy "
-        f"were deleted; {RULES_STAY}; to go back set spec.cni.operation.breakLock: true, then switch to "
-        f"{operation.target.other} with its own consent"
+        f"the Service kubernetes does not answer the cluster worker: {message or 'no answer'}; {_way_back(operation)}"
+    )
+
+
+def no_side(operation: Operation, observed: Observed, missing: Iterable[str]) -> str:
+    """Cilium does not serve after the removal."""
+    return f"{not_ready(observed, missing)}; {_way_back(operation)}"
+
+
+def _way_back(operation: Operation) -> str:
+    return (
+        f"the objects of kube-proxy were deleted; {RULES_STAY}; to go back set spec.cni.operation.breakLock: true, "
+        f"then switch to {operation.target.other} with its own consent"
     )
 
 

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.cni.messages import prism_port
-from gitops_ctl.cni.mode import Replacement, current_mode, is_proxy_gone, replacement_of
-from gitops_ctl.cni.model import Cluster, Machine, MachineSeen, Mode, Observed, Problem, ProxySeen
+from gitops_ctl.cni.mode import Replacement, current_mode, is_proxy_gone, proxy_missing, replacement_of, serves
+from gitops_ctl.cni.model import Cluster, Machine, MachineSeen, Mode, Observed, Problem
 from gitops_ctl.cni.versions import is_in, version_of
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
@@ -43,7 +43,7 @@ def is_done_already(cluster: Cluster, machines: Sequence[Machine], observed: Obs
     seen = [observed.machines.get(machine.name) for machine in machines]
     return (
         current_mode(cluster, observed) is target
-        and _objects_match(observed.proxy, target)
+        and _has_working_side(observed, target)
         and all(one is not None and matches(one, target) for one in seen)
     )
 
@@ -139,10 +139,11 @@ def _cilium(observed: Observed) -> Iterator[Problem]:
         )
 
 
-def _objects_match(proxy: ProxySeen | None, target: Mode) -> bool:
+def _has_working_side(observed: Observed, target: Mode) -> bool:
+    """Whether the objects of kube-proxy are as the target wants them, and its side serves (sections 9.1 and 9.2)."""
     if target is Mode.REPLACED:
-        return is_proxy_gone(proxy)
-    return proxy is not None and proxy.present and not proxy.missing
+        return is_proxy_gone(observed.proxy) and not serves(observed, target, None)
+    return not proxy_missing(observed.proxy)
 
 
 def _kube_prism(machines: Sequence[Machine], observed: Observed) -> Iterator[Problem]:

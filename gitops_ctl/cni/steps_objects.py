@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from gitops_ctl.cni import messages
-from gitops_ctl.cni.mode import is_proxy_gone, proxy_missing
+from gitops_ctl.cni.mode import is_proxy_gone, proxy_missing, serves
 from gitops_ctl.cni.model import Action, Observed, Progress, Receipt, Request, Result
 from gitops_ctl.cni.preflight import on_hold
 from gitops_ctl.cni.steps import (
@@ -19,7 +19,7 @@ from gitops_ctl.cni.steps import (
     waits,
     worker_limit,
 )
-from gitops_ctl.cni.steps_cni import agents_wait, unread
+from gitops_ctl.cni.steps_cni import NOT_READY, agents_wait, unread
 from gitops_ctl.cni.steps_machines import absent_machines
 
 _VERIFY = "verify"
@@ -77,8 +77,12 @@ def verify_both(view: View, seen: Observed) -> Outcome:
 
 
 def probe(view: View, seen: Observed) -> Outcome:
-    """Until the Service `kubernetes` answers the worker; where that cannot be asked, it is said and not held against anybody."""
+    """Until Cilium serves and the Service `kubernetes` answers the worker; where that cannot be asked, it is said and not held against anybody."""
     request, service = view.state.request(Action.PROBE), seen.service
+    if missing := serves(seen, view.target, view.state.baseline):
+        # The old rules may answer for a Cilium that does not serve, so the question is taken back and asked anew afterwards.
+        over = Limit(_VERIFY, VERIFY_S, NOT_READY, messages.no_side(view.operation, seen, missing))
+        return replace(waits("; ".join(missing), over, reason=NOT_READY), look=request is not None)
     limit = Limit(
         _VERIFY,
         VERIFY_S,

@@ -95,3 +95,13 @@ def test_a_way_back_that_was_cancelled_does_not_end_the_watch() -> None:
     bench.live.proxy = True
     look(bench)
     assert "is back" in drift(bench)["message"]
+
+
+def test_cilium_that_steps_aside_while_kube_proxy_is_gone_is_reported() -> None:
+    bench = finished()
+    bench.live.change_cni("false")
+    look(bench)
+    assert "live kube-proxy-replacement is false" in drift(bench)["message"]
+    bench.live.change_cni("true")
+    look(bench)
+    assert drift(bench) == {}

@@ -191,3 +191,34 @@ def test_a_target_that_cannot_be_read_for_ten_minutes_pauses_with_its_reason() -
         bench.run(seconds=1)
     assert bench.paused[0] == "Forbidden"
     assert bench.live.proxy
+
+
+def reverted() -> Bench:
+    """kube-proxy is removed, and the CNI's owner takes the value back before the switch has ended."""
+    bench = removing()
+    while bench.live.proxy:
+        bench.rest()
+        bench.later(seconds=10)
+        bench.work()
+    bench.live.change_cni("false")
+    bench.run()
+    return bench
+
+
+def test_a_switch_does_not_succeed_when_cilium_steps_aside_after_the_removal() -> None:
+    bench = reverted()
+    assert bench.phase == "VerifyingNewSide"
+    bench.later(minutes=31)
+    bench.run()
+    reason, message = bench.paused
+    assert reason == "NewSideNotReady"
+    assert "live kube-proxy-replacement is false" in message
+    assert "breakLock: true, then switch to enabled with its own consent" in message
+
+
+def test_the_service_is_asked_once_cilium_serves_again_after_the_removal() -> None:
+    bench = reverted()
+    assert bench.actions == ["observe"]
+    bench.live.change_cni("true")
+    bench.run()
+    assert bench.phase == "Succeeded"

@@ -211,6 +211,22 @@ def test_machines_of_one_release_without_either_form_beside_one_document_may_be_
     assert bench.phase == "AwaitingCNIChange"
 
 
+@pytest.mark.parametrize(("target", "value"), [("enabled", "false"), ("replaced", "true")])
+def test_there_is_something_to_do_while_the_side_of_the_target_does_not_serve(target: str, value: str) -> None:
+    bench = make_bench(target)
+    live, enabled = bench.live, target == "enabled"
+    live.change_cni(value)
+    live.proxy, live.proxy_pods = enabled, 5 if enabled else 0
+    live.proxy_ready, live.agents_ready = not enabled, enabled
+    for machine in live.machines.values():
+        machine.proxy = "enabled" if enabled else "disabled"
+    bench.run()
+    assert bench.phase == "VerifyingNewSide"
+    live.proxy_ready = live.agents_ready = True
+    bench.run()
+    assert (bench.phase, live.effects) == ("Succeeded", [])
+
+
 def test_nothing_to_do_ends_at_once_and_says_so() -> None:
     bench = make_bench("replaced")
     bench.live.value, bench.live.agents_run = "true", "replaced"
