@@ -58,7 +58,10 @@ def switch_machines(view: View, seen: Observed) -> Outcome:
             _verify(view, work, machine, seen.machines.get(machine.name))
     if work.stop is None and not work.look:
         for machine in view.machines:
-            _begin(view, work, machine, seen)
+            if _is_waiting(work, work.rows[machine.name]) and _has_turn(view, work, machine):
+                _begin(view, work, machine, seen)
+                if machine.name not in work.begun:
+                    break  # nobody overtakes: with one control plane away, restarting another may cost the quorum
     return work.outcome()
 
 
@@ -189,10 +192,8 @@ def _is_undone(view: View, seen: MachineSeen | None) -> bool:
 
 
 def _begin(view: View, work: _Pass, machine: Machine, seen: Observed) -> None:
-    """Ask for the next machine, when its turn has come."""
+    """Ask for a machine whose turn has come, or say what keeps it."""
     row = work.rows[machine.name]
-    if work.stop is not None or not _is_waiting(work, row) or not _has_turn(view, work, machine):
-        return
     if view.target is Mode.REPLACED and (agents := agents_wait(view, seen)) is not None:
         work.message = agents.said.message
         work.limits += agents.limits

@@ -264,3 +264,14 @@ def test_a_message_of_any_length_is_stored() -> None:
     [row] = [one for one in bench.status["machines"] if one["name"] == "cp-1"]
     assert len(row["message"]) == 2000
     assert bench.paused[1].endswith("to try this step again set spec.cni.operation.resume: 1 in Git")
+
+
+@pytest.mark.parametrize(("away", "before"), [("cp-2", ["cp-1"]), ("node-1", ["cp-1", "cp-2", "cp-3"])])
+def test_no_later_machine_is_begun_while_one_does_not_answer_at_its_turn(away: str, before: list[str]) -> None:
+    bench = make_bench("replaced").start_machines()
+    bench.live.machines[away].reachable = False
+    bench.run()
+    bench.later(minutes=2)
+    bench.run()
+    assert subjects(bench) == before
+    assert bench.paused[0] == "MachineUnreachable"
