@@ -213,7 +213,8 @@ def _begin(view: View, work: _Pass, machine: Machine, seen: Observed) -> None:
 def _ask(view: View, work: _Pass, row: Row, found: MachineSeen) -> None:
     hashes = (found.hash_active, found.hash_wanted)
     work.begun.add(row.name)
-    fresh = replace(row, hash_before=hashes[0], hash_wanted=hashes[1], message="")
+    # What an earlier attempt applied says nothing about a configuration that was judged anew.
+    fresh = replace(row, hash_before=hashes[0], hash_wanted=hashes[1], hash_applied="", message="")
     work.message = f"the cluster worker switches {row.name}"
     if hashes[0] == hashes[1]:
         work.rows[row.name] = replace(fresh, state=Progress.VERIFYING, message="nothing to apply")

@@ -154,6 +154,21 @@ def test_a_machine_that_somebody_changed_after_the_apply_pauses() -> None:
     assert bench.paused[0] == "ConfigChangedByOthers"
 
 
+def test_a_resume_goes_on_with_a_machine_that_somebody_changed_after_the_apply() -> None:
+    bench = make_bench("replaced").start_machines()
+    machine = bench.live.machines["cp-1"]
+    machine.gates = {"services"}
+    bench.run()
+    machine.touched, machine.gates = 1, set()
+    bench.run()
+    assert bench.paused[0] == "ConfigChangedByOthers"
+    bench.steer(resume=1)
+    bench.run()
+    assert bench.phase == "Succeeded"
+    assert subjects(bench).count("cp-1") == 1
+    assert bench.status["machines"][0]["appliedAt"], "it still counts as switched by this operation"
+
+
 def test_a_machine_that_somebody_changed_before_the_apply_is_refused_by_its_hash() -> None:
     bench = make_bench("replaced").start_machines()
     bench.live.machines["cp-1"].touched = 1
