@@ -215,6 +215,9 @@ class FakeTarget:
     async def look(self, *, nodes: Sequence[str]) -> TargetLook:
         return await look_at_target(await self.client(), nodes=nodes)
 
+    def watch(self) -> None:
+        """A test tells of changes itself."""
+
     async def close(self) -> None:
         """Nothing is open."""
 

@@ -1,7 +1,7 @@
 """The target cluster: read whole, and watched so that a change is seen at once (cni-switch.md, sections 9, 10 and 15.7).
 
-With a configured kubeconfig the client stays open.  The one that Talos gives is a cluster administrator's: it is asked for when an operation
-runs, kept in memory only, and dropped when the operation is over.
+With a configured kubeconfig the client stays open.  The one that Talos gives is a cluster administrator's: it is kept in memory while an
+operation runs, and otherwise for one look only.
 """
 
 import asyncio
@@ -124,8 +124,15 @@ class Target:
                 opened = KubeClient(config, component="worker", clock=self._clock, limits=Limits(attempts=1))
                 self._client = await self._stack.enter_async_context(opened)
                 self._text, self._tls = text, config.tls
-                self._watching = [asyncio.create_task(self._watch(opened, *kind)) for kind in _WATCHED]
             return self._client
+
+    def watch(self) -> None:
+        """Tell of changes as long as the present client is open.
+
+        Only for a client that is kept: each stream begins with a change, so one that is opened for each look would ask for the next.
+        """
+        if self._client is not None and not self._watching:
+            self._watching = [asyncio.create_task(self._watch(self._client, *kind)) for kind in _WATCHED]
 
     async def look(self, *, nodes: Sequence[str]) -> TargetLook:
         """Everything; a failure is part of the answer."""
@@ -142,13 +149,13 @@ class Target:
             await self._close()
 
     async def _close(self) -> None:
+        self._client, self._text, self._tls = None, b"", None  # first, so that no watch begins on a client that closes
         for task in self._watching:
             task.cancel()
         await asyncio.gather(*self._watching, return_exceptions=True)
         self._watching = []
         await self._stack.aclose()
         self._stack = AsyncExitStack()
-        self._client, self._text, self._tls = None, b"", None
 
     async def _watch(self, client: KubeClient, path: str, selector: str) -> None:
         """Tell of each change until cancelled.  A stream without a version begins with what is there."""

@@ -331,6 +331,8 @@ class ClusterUnit:
         if self._admin and (is_idle or self._look.problem is not None):
             self._admin = b""
             await self.target.close()
+        else:
+            self.target.watch()
         self.wake()
 
     # The probe.

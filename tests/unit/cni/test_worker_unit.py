@@ -5,6 +5,7 @@ from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -15,6 +16,7 @@ from gitops_ctl.cni.worker.target import TargetLook
 from gitops_ctl.cni.worker.unit import ClusterUnit
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
+from tests.doubles.apiserver.direct import direct_client
 from tests.support.kube_clock import SteppedClock
 from tests.support.talos_configs import KEY, SECRET, machine_config
 from tests.support.talos_read_once import read_once
@@ -354,3 +356,45 @@ async def test_one_worker_serves_two_clusters_each_with_its_own_credential(tmp_p
         await asyncio.gather(task, return_exceptions=True)
         assert used == {(name, b"south" if name == "cp-3" else b"north") for name in world.machines}
         assert all("observed" in tree["status"] for tree in made.machines(UNIT_KEY))
+
+
+@pytest.fixture
+async def with_admin(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> AsyncIterator[tuple[Running, list[bytes]]]:
+    """A unit with the worker's own `Target` and no kubeconfig mounted, and every credential that it opened a client with."""
+    opened: list[bytes] = []
+
+    async def load(text: bytes) -> Any:
+        opened.append(text)
+        return SimpleNamespace(tls=None)
+
+    async with running(tmp_path, start=False) as run:
+        api = run.world.target_api
+        monkeypatch.setattr("gitops_ctl.cni.worker.target.load_remote_cluster", load)
+        monkeypatch.setattr("gitops_ctl.cni.worker.target.KubeClient", lambda _, **more: direct_client(api, **more))
+        run.world.machines["cp-1"].admin_kubeconfig = b"admin"
+        run.unit = ClusterUnit(UNIT_KEY, ports=run.world.ports(), world=run)
+        task = asyncio.create_task(run.unit.run())
+        yield run, opened
+        task.cancel()
+        await asyncio.gather(task, return_exceptions=True)
+
+
+async def test_an_idle_worker_asks_for_the_credential_of_an_administrator_once_for_each_look(
+    with_admin: tuple[Running, list[bytes]],
+) -> None:
+    run, opened = with_admin
+    await run.advance(6)
+    assert run.cluster(UNIT_KEY)["status"]["cni"]["observedMode"] == "enabled"
+    assert opened == [b"admin"]
+
+
+async def test_the_target_is_watched_with_one_credential_while_an_operation_runs(
+    with_admin: tuple[Running, list[bytes]],
+) -> None:
+    run, opened = with_admin
+    run.world.operation()
+    await run.advance(4)
+    run.world.cilium("true")
+    await run.advance(3)
+    assert run.cluster(UNIT_KEY)["status"]["cni"]["observedMode"] == "replaced"
+    assert opened == [b"admin"]
