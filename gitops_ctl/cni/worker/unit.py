@@ -270,9 +270,15 @@ class ClusterUnit:
     def _begin(self, request: Request, operation: Operation) -> None:
         if request.id in self._effects or self._again_s.get(request.id, 0.0) > self._clock.boot_s():
             return
+        if request.id not in operation.claims and not self._has_looked():
+            return  # form, image and who renders kube-proxy come from the looks; each of them wakes the unit
         desk = self._desk(operation)
         effects = Effects(desk, own=self._ports.own, cluster=self.key, scene=self, waits=self._ports.pace.waits)
         self._effects[request.id] = asyncio.create_task(self._carry_out(request, effects), name=request.id)
+
+    def _has_looked(self) -> bool:
+        """Whether everything was looked at once.  A look has a deadline, and one that failed counts too."""
+        return self._look is not None and all(watch.latest is not None for watch in self._watches.values())
 
     async def _carry_out(self, request: Request, effects: Effects) -> None:
         try:

@@ -16,8 +16,10 @@ from gitops_ctl.cni.worker.target import TargetLook
 from gitops_ctl.cni.worker.unit import ClusterUnit
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.talos.machineconfig import config_hash, edited
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.kube_clock import SteppedClock
+from tests.support.switch_scripted import ScriptedTarget
 from tests.support.talos_configs import KEY, SECRET, machine_config
 from tests.support.talos_read_once import read_once
 from tests.support.target_cluster_fakes import (
@@ -223,6 +225,46 @@ async def test_a_request_is_carried_out_once_and_its_machine_is_looked_at_again(
     assert run.world.machines["cp-2"].applies == 1
     machine = run.world.send(run.world.own_api, "GET", f"{GROUP}/talosmachines/cp-2")["status"]["observed"]
     assert (machine["kubeProxy"], machine["hash"]) == ("disabled", request["hashWanted"])
+
+
+async def test_a_worker_that_starts_looks_at_the_other_machines_before_it_applies(tmp_path: Path) -> None:
+    async with running(tmp_path, start=False) as run:
+        for name in ("cp-1", "cp-2", "cp-3"):
+            machine = run.world.machines[name]
+            machine.active = machine.persistent = machine_config("controlplane", form="legacy", enabled=False)
+        wanted = edited(run.world.machines["worker-1"].active, mode="replaced", contract="v1.13", role="worker")
+        request = run.world.apply_request("worker-1") | {"hashWanted": config_hash(wanted)}
+        run.world.operation(request)
+        assert await first_receipt(run, request) == "Done"
+
+
+async def test_a_worker_that_starts_looks_at_the_target_before_it_applies(tmp_path: Path) -> None:
+    async with running(tmp_path, start=False) as run:
+        machine = run.world.machines["cp-1"]
+        machine.active = machine.persistent = machine_config("controlplane", form="document", enabled=False)
+        request = run.world.apply_request("cp-1", mode="enabled")
+        run.world.operation(request, target="enabled")
+        assert await first_receipt(run, request) == "Done"
+
+
+async def test_a_first_look_that_fails_keeps_no_request_waiting(tmp_path: Path) -> None:
+    async with running(tmp_path, start=False) as run:
+        run.unit.target = ScriptedTarget(run.world.on_target, run.clock)  # type: ignore[assignment]
+        run.unit.target.failure = Unavailable("no answer")  # type: ignore[attr-defined]
+        run.world.machines["cp-3"].unreachable = True
+        request = run.world.apply_request("cp-1")
+        run.world.operation(request)
+        assert await first_receipt(run, request) == "Done"
+
+
+async def first_receipt(run: Running, request: dict[str, Any]) -> Any:
+    """Start the unit; the result of the request, or its message when it is not done."""
+    task = asyncio.create_task(run.unit.run())
+    await run.advance(4)
+    task.cancel()
+    await asyncio.gather(task, return_exceptions=True)
+    receipt = run.world.receipt(request["id"])
+    return "Done" if receipt["result"] == "Done" else receipt["message"]
 
 
 async def test_a_claim_whose_request_is_gone_gets_a_receipt(run: Running) -> None:
