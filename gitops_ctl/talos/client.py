@@ -16,7 +16,7 @@ from google.protobuf.message import Message
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import InternalError
-from gitops_ctl.core.jsonvalue import JsonObject, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.netpb.cosi import state_pb2, state_pb2_grpc
 from gitops_ctl.netpb.talos.machine import machine_pb2, machine_pb2_grpc
 from gitops_ctl.netpb.talos.resource.config import config_pb2
@@ -28,6 +28,7 @@ from gitops_ctl.talos.machineconfig import secret_values
 from gitops_ctl.talos.manifests import kube_proxy_objects, with_integers
 from gitops_ctl.talos.model import ApplyResult, Expected, Identity, KubePrism, MachineType, ServiceState, StaticPod
 from gitops_ctl.talos.resources import ResourceKind
+from gitops_ctl.talos.staticpods import config_version, is_ready
 from gitops_ctl.talos.talosconfig import TalosConfig
 from gitops_ctl.talos.tunnel import DEFAULT_PORT, Tunnel, split_address
 
@@ -207,7 +208,12 @@ class TalosClient:
         """The static pods of this machine with their readiness, by name."""
         listed = await self._list(resources.STATIC_POD_STATUSES)
         found = {name: json_format.MessageToDict(spec.pod_status) for name, spec in listed.items()}
-        return tuple(StaticPod(name, ready=_is_ready(status)) for name, status in sorted(found.items()))
+        return tuple(StaticPod(name, ready=is_ready(status)) for name, status in sorted(found.items()))
+
+    async def static_pod_versions(self) -> Mapping[str, str]:
+        """The static pods that this machine should run, with their config versions; the rest of a definition may be secret."""
+        listed = await self._list(resources.STATIC_PODS)
+        return {name: config_version(json_format.MessageToDict(spec.pod)) for name, spec in listed.items()}
 
     async def kubeconfig(self) -> bytes:
         """An administrator's kubeconfig of the cluster; only a control plane gives it.  Keep it in memory only.
@@ -304,8 +310,3 @@ def _node_of(address: str) -> str:
             f"{address}: calls are forwarded to port {DEFAULT_PORT} only; leave out the port or the endpoint"
         )
     return host
-
-
-def _is_ready(status: JsonObject) -> bool:
-    conditions = {text_at(item, "type"): text_at(item, "status") for item in objects_at(status, "conditions")}
-    return conditions.get("Ready") == "True"

@@ -31,6 +31,7 @@ MANIFESTS = ResourceKind("controlplane", "Manifests.kubernetes.talos.dev", k8s_p
 KUBEPRISM_CONFIGS = ResourceKind("k8s", "KubePrismConfigs.kubernetes.talos.dev", k8s_pb2.KubePrismConfigSpec)
 KUBEPRISM_STATUSES = ResourceKind("k8s", "KubePrismStatuses.kubernetes.talos.dev", k8s_pb2.KubePrismStatusesSpec)
 NODENAMES = ResourceKind("k8s", "Nodenames.kubernetes.talos.dev", k8s_pb2.NodenameSpec)
+STATIC_PODS = ResourceKind("k8s", "StaticPods.kubernetes.talos.dev", k8s_pb2.StaticPodSpec)
 STATIC_POD_STATUSES = ResourceKind("k8s", "StaticPodStatuses.kubernetes.talos.dev", k8s_pb2.StaticPodStatusSpec)
 SERVICES = ResourceKind("runtime", "Services.v1alpha1.talos.dev", v1alpha1_pb2.ServiceSpec)
 BOOT_IDS = ResourceKind("runtime", "BootIDs.runtime.talos.dev", runtime_pb2.BootIDSpec)

@@ -85,6 +85,7 @@ class TestReading:
             }
             assert await client.kube_prism() == KubePrism("127.0.0.1", 7445, healthy=False)
             assert {pod.ready for pod in await client.static_pods()} == {False}
+            assert (await client.static_pod_versions())["kube-apiserver"] == "1"
             assert await client.boot_id()
 
     async def test_a_worker_renders_no_manifests(self, worker_machine: MachineBench):

@@ -47,6 +47,7 @@ SYSTEM = "/api/v1/namespaces/kube-system"
 APPS = "/apis/apps/v1/namespaces/kube-system"
 MARK = {"config.k8s.io/owning-inventory": "talos-bootstrap-manifests-inventory"}
 PROXY_LABELS = {"tier": "node", "k8s-app": "kube-proxy"}
+COMPONENTS = ("kube-apiserver", "kube-controller-manager", "kube-scheduler")
 COMMIT = "0123456789abcdef0123456789abcdef01234567"
 
 
@@ -58,6 +59,7 @@ class FakeMachine:
         lose: the reply of the next apply is lost, `before` or `after` it takes effect.
         refuse: errors with which applies are refused.
         hangs: no call ever ends.
+        pods, defined: whether each static pod that runs is ready, and the config version of each that should.
         claims: what `claimed` said at the moment of each real apply.
     """
 
@@ -80,6 +82,8 @@ class FakeMachine:
     """Processes that talk to it, each with one call at a time."""
     at_apply: Callable[[], None] = lambda: None
     admin_kubeconfig: bytes = b""
+    pods: dict[str, bool] = field(default_factory=lambda: dict.fromkeys(COMPONENTS, True))
+    defined: dict[str, str] = field(default_factory=lambda: dict.fromkeys(COMPONENTS, "1"))
 
     def __post_init__(self) -> None:
         role = "worker" if self.role == "worker" else "controlplane"
@@ -146,7 +150,11 @@ class FakeMachine:
 
     async def static_pods(self) -> tuple[StaticPod, ...]:
         await self._called()
-        return (StaticPod("kube-apiserver", ready=True),)
+        return tuple(StaticPod(f"kube-system/{name}-{self.name}", ready) for name, ready in self.pods.items())
+
+    async def static_pod_versions(self) -> Mapping[str, str]:
+        await self._called()
+        return self.defined
 
     async def kubeconfig(self) -> bytes:
         await self._called()

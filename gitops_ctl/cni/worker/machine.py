@@ -47,6 +47,7 @@ class MachineLink(Protocol):
     async def bootstrap_proxy_enabled(self) -> bool | None: ...
     async def kube_proxy_manifests(self) -> tuple[JsonObject, ...] | None: ...
     async def static_pods(self) -> tuple[StaticPod, ...]: ...
+    async def static_pod_versions(self) -> Mapping[str, str]: ...
     async def kubeconfig(self) -> bytes: ...
 
 
@@ -114,7 +115,7 @@ class Look:
         proxy_enabled: whether this control plane renders kube-proxy; None when it is not settled, and on workers.
         rendered: what this control plane renders for kube-proxy, by object; None on workers.
         failing: services that are not running and healthy.
-        static_unready: static pods that are not ready.
+        static_pods, static_versions: those that the kubelet has, and the config versions of those that Talos defines.
     """
 
     spec: MachineSpec
@@ -127,7 +128,8 @@ class Look:
     proxy_enabled: bool | None = None
     rendered: Mapping[ObjectId, JsonObject] | None = None
     failing: tuple[str, ...] = ()
-    static_unready: tuple[str, ...] = ()
+    static_pods: tuple[StaticPod, ...] = ()
+    static_versions: Mapping[str, str] = field(default_factory=dict)
 
     @property
     def type(self) -> MachineType | Literal[""]:
@@ -188,12 +190,12 @@ async def _health(machine: MachineLink, known: Look) -> Look:
     )
     if not known.spec.is_control_plane:
         return known
-    pods = await machine.static_pods()
     return replace(
         known,
         proxy_enabled=await machine.bootstrap_proxy_enabled(),
         rendered=rendered_set(await machine.kube_proxy_manifests() or ()),
-        static_unready=tuple(pod.name for pod in pods if not pod.ready),
+        static_pods=await machine.static_pods(),
+        static_versions=await machine.static_pod_versions(),
     )
 
 

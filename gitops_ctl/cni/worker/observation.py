@@ -33,7 +33,10 @@ def observed_tree(
         request=request or None,
         cilium=see_cilium(target.cilium) if target.cilium is not None else None,
         kube_proxy=target.kube_proxy.seen(known) if target.kube_proxy is not None else None,
-        machines=tuple(operation_machine(look, question=question, looks=looks, nodes=target.nodes) for look in looks),
+        machines=tuple(
+            operation_machine(look, question=question, looks=looks, nodes=target.nodes, mirrors=target.mirrors)
+            for look in looks
+        ),
         service=service,
         kubernetes_version=cut(target.version, limit=VERSION),
         problems=(target.problem,) if target.problem is not None else (),

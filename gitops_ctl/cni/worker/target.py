@@ -24,6 +24,7 @@ from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.kube.config import ClusterConfig, load_remote_cluster
 from gitops_ctl.kube.exchange import Limits
 from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.talos.staticpods import MIRRORS
 
 SYSTEM: Final = "/api/v1/namespaces/kube-system"
 APPS: Final = "/apis/apps/v1/namespaces/kube-system"
@@ -47,7 +48,7 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class TargetLook:
-    """The target cluster at one moment; with a `problem` nothing else is known."""
+    """The target cluster at one moment; with a `problem` nothing else is known.  `mirrors`: of the control planes' static pods."""
 
     began_s: float
     problem: Problem | None = None
@@ -55,6 +56,7 @@ class TargetLook:
     kube_proxy: KubeProxy | None = None
     nodes: Mapping[str, JsonObject] = field(default_factory=dict)
     version: str = ""
+    mirrors: Sequence[JsonObject] = ()
 
 
 async def look_at_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetLook:
@@ -76,7 +78,8 @@ async def look_at_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetL
     )
     proxy = await read_kube_proxy(client)
     version = text_at(await client.get("/version"), "gitVersion")
-    return TargetLook(began_s, cilium=cilium, kube_proxy=proxy, nodes=known, version=version)
+    mirrors = (await client.list_all(f"{SYSTEM}/pods", label_selector=MIRRORS)).items
+    return TargetLook(began_s, cilium=cilium, kube_proxy=proxy, nodes=known, version=version, mirrors=mirrors)
 
 
 async def _node_configs(client: KubeClient) -> Sequence[JsonObject]:

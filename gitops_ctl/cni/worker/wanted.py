@@ -3,7 +3,7 @@
 The executor judges hashes and paths from an observation; for a request with exactly these hashes the same functions compute again.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final, Literal
@@ -20,6 +20,7 @@ from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, objects_at, text_at
 from gitops_ctl.talos.machineconfig import KubeProxyPart, config_hash, contract_of, edited
 from gitops_ctl.talos.model import Contract, Mode
 from gitops_ctl.talos.pending import PendingPath, pending_paths
+from gitops_ctl.talos.staticpods import static_trouble
 
 VERSION: Final = 128
 NAME: Final = 253
@@ -105,7 +106,12 @@ def with_contract(question: Question, looks: Iterable[Look]) -> Question:
 
 
 def operation_machine(
-    look: Look, *, question: Question, looks: Iterable[Look], nodes: Mapping[str, JsonObject]
+    look: Look,
+    *,
+    question: Question,
+    looks: Iterable[Look],
+    nodes: Mapping[str, JsonObject],
+    mirrors: Sequence[JsonObject],
 ) -> OperationMachine:
     """One entry of `TalosOperation.status.observed.machines`."""
     configuration, identity, problem = look.configuration, look.identity, look.problem
@@ -136,11 +142,11 @@ def operation_machine(
         kube_prism=KubePrismObservation(healthy=look.prism.healthy, port=look.prism.port or None)
         if look.prism
         else None,
-        gates=_gates(look, mode=question.mode, node=nodes.get(look.spec.node, EMPTY)),
+        gates=_gates(look, mode=question.mode, node=nodes.get(look.spec.node, EMPTY), mirrors=mirrors),
     )
 
 
-def _gates(look: Look, *, mode: Mode, node: JsonObject) -> tuple[Gate, ...]:
+def _gates(look: Look, *, mode: Mode, node: JsonObject, mirrors: Sequence[JsonObject]) -> tuple[Gate, ...]:
     """The checks of section 7.6.  Of a machine that did not answer, only that."""
     if not look.reachable or look.problem is not None:
         return (_gate("api", "" if look.reachable else "the Talos API does not answer"), _node_gate(node))
@@ -148,6 +154,7 @@ def _gates(look: Look, *, mode: Mode, node: JsonObject) -> tuple[Gate, ...]:
     if look.spec.is_control_plane:
         enabled = mode == "enabled"
         rendered = bool(look.rendered)
+        static = static_trouble(look.static_pods, versions=look.static_versions, node=look.spec.node, mirrors=mirrors)
         gates += [
             _gate(
                 "proxy", "" if look.proxy_enabled is enabled else "kube-proxy is not rendered yet as the mode wants it"
@@ -155,7 +162,7 @@ def _gates(look: Look, *, mode: Mode, node: JsonObject) -> tuple[Gate, ...]:
             _gate(
                 "manifest", "" if rendered is enabled else "the manifest of kube-proxy is not yet as the mode wants it"
             ),
-            _gate("static-pods", _listed("not ready", look.static_unready)),
+            _gate("static-pods", static),
         ]
     return (*gates, _node_gate(node))
 

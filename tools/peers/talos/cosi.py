@@ -17,7 +17,7 @@ from gitops_ctl.netpb.talos.resource.definitions.runtime import runtime_pb2
 from gitops_ctl.netpb.talos.resource.definitions.v1alpha1 import v1alpha1_pb2
 from tools.peers.talos.faults import Faults
 from tools.peers.talos.front import Front
-from tools.peers.talos.machine import Machine
+from tools.peers.talos.machine import STATIC_PODS, Machine
 from tools.peers.talos.objects import checksum
 from tools.peers.talos.rights import ADMIN, SENSITIVE, authorise
 
@@ -79,6 +79,11 @@ def _static_pods(machine: Machine) -> dict[str, Held]:
     }
 
 
+def _static_pod_definitions(machine: Machine) -> dict[str, Held]:
+    pod = k8s_pb2.StaticPodSpec(pod=_struct({"metadata": {"annotations": {"talos.dev/config-version": "1"}}}))
+    return dict.fromkeys(STATIC_PODS, Held(pod)) if machine.machine_type == "controlplane" else {}
+
+
 def _bootstrap_configs(machine: Machine) -> dict[str, Held]:
     proxy = machine.active.proxy
     config = k8s_pb2.BootstrapManifestsConfigSpec(
@@ -120,6 +125,7 @@ RESOURCES: dict[tuple[str, str], Callable[[Machine], dict[str, Held]]] = {
         "nodename": Held(k8s_pb2.NodenameSpec(nodename=machine.state.nodename))
     },
     ("k8s", f"NodeStatuses.{_K8S}"): _node_statuses,
+    ("k8s", f"StaticPods.{_K8S}"): _static_pod_definitions,
     ("k8s", f"StaticPodStatuses.{_K8S}"): _static_pods,
     ("controlplane", f"BootstrapManifestsConfigs.{_K8S}"): _bootstrap_configs,
     ("controlplane", f"Manifests.{_K8S}"): _manifests,
