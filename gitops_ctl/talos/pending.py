@@ -94,7 +94,7 @@ class PendingPath:
 
 
 def pending_paths(active: bytes, wanted: bytes, *, version: str = "") -> tuple[PendingPath, ...]:
-    """What differs, sorted; at most 200.  `version` is the machine's Talos: documents that it does not know are `unsupported`.
+    """What differs, sorted; at most 200, among them one of each class.  `version` is the machine's Talos: documents that it does not know are `unsupported`.
 
     Raises:
         ConfigRefused: one of the two cannot be read.
@@ -105,8 +105,13 @@ def pending_paths(active: bytes, wanted: bytes, *, version: str = "") -> tuple[P
         for label in sorted({*before, *after})
         for path in _differences(label, before.get(label, EMPTY), after.get(label, EMPTY))
     )
-    found = sorted({path[:_LONGEST_PATH] for path in paths})
-    return tuple(PendingPath(path, path_class(path, version=version)) for path in found[:_MOST_PATHS])
+    found = [
+        PendingPath(path, path_class(path, version=version)) for path in sorted({one[:_LONGEST_PATH] for one in paths})
+    ]
+    # The classes decide whether the whole is applied: many safe paths must not push out the one that needs a reboot.
+    one_of_each = set({one.cls: one for one in found}.values())
+    kept = sorted(found, key=lambda one: one not in one_of_each)[:_MOST_PATHS]
+    return tuple(sorted(kept, key=lambda one: one.path))
 
 
 def path_class(path: str, *, version: str = "") -> PathClass:

@@ -129,3 +129,10 @@ def test_the_diff_shows_the_switch_and_no_other_value():
 def test_a_configuration_that_cannot_be_read_is_refused():
     with pytest.raises(ConfigRefused):
         pending_paths(machine_config(), b"a: [\n")
+
+
+def test_many_safe_paths_do_not_hide_one_that_needs_a_reboot() -> None:
+    active = b"version: v1alpha1\nmachine:\n  token: a\n"
+    sysctls = b"".join(b"    k%d: x\n" % number for number in range(200))
+    found = pending_paths(active, b"version: v1alpha1\nmachine:\n  token: b\n  sysctls:\n" + sysctls)
+    assert (len(found), found[-1]) == (200, PendingPath("machine.token", "reboot"))
