@@ -1,7 +1,7 @@
 """The steps that look and touch nothing: preflight, and the waits for the CNI's owner (cni-switch.md, sections 6.4, 9.1 and 11)."""
 
 from gitops_ctl.cni import messages
-from gitops_ctl.cni.mode import is_asked, serves
+from gitops_ctl.cni.mode import is_asked, proxy_missing, serves
 from gitops_ctl.cni.model import Mode, Observed, Said
 from gitops_ctl.cni.preflight import is_done_already, refusals
 from gitops_ctl.cni.steps import (
@@ -44,6 +44,12 @@ def await_cni(view: View, seen: Observed) -> Outcome:
         return passed()
     message = messages.awaiting(seen, target=view.target, place=view.place)
     touched = "no node was touched" if view.target is Mode.REPLACED else "both sides run"
+    if view.target is Mode.ENABLED and (missing := proxy_missing(seen.proxy)):
+        # It was verified before this step, which may last a day.
+        touched, message = (
+            "Cilium still serves",
+            f"do not change the CNI now: {'; '.join(missing)}; afterwards: {message}",
+        )
     over = f"the CNI was not changed in time, {touched}; {message}"
     return waits(message, Limit("await-cni", AWAIT_S, "CNIChangeTimeout", over))
 

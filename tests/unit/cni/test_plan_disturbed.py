@@ -164,6 +164,14 @@ def test_kube_proxy_that_vanishes_while_cilium_is_asked_to_step_aside_is_restore
     assert (bench.phase, bench.live.proxy) == ("AwaitingCNIChange", True)
 
 
+def test_the_owner_of_the_cni_is_told_to_wait_while_kube_proxy_is_not_ready() -> None:
+    bench = waiting("enabled")
+    for is_ready in (False, True):
+        bench.live.proxy_ready = is_ready
+        bench.run()
+        assert bench.condition("AwaitingCNIChange")["message"].startswith("do not change the CNI now") is not is_ready
+
+
 def test_the_way_back_does_not_succeed_while_kube_proxy_is_not_ready() -> None:
     bench = waiting("enabled")
     bench.live.proxy_ready = False
