@@ -170,9 +170,16 @@ def _cleaned(value: JsonValue) -> JsonValue:
     return value
 
 
+def problems_of(error: ValidationError) -> list[tuple[tuple[int | str, ...], str]]:
+    """Place and words of each problem.  A list that counts as too short because its items are wrong is none of its own."""
+    found = error.errors(include_url=False, include_input=False)
+    above = {item["loc"][:end] for item in found for end in range(len(item["loc"]))}
+    return [(item["loc"], _said(item)) for item in found if item["type"] != "too_short" or item["loc"] not in above]
+
+
 def _explained(error: ValidationError) -> str:
-    problems = error.errors(include_url=False, include_input=False)
-    told = [f"{_path(item['loc'])}: {_said(item)}" for item in problems[:LISTED_ERRORS]]
+    problems = problems_of(error)
+    told = [f"{_path(place)}: {words}" for place, words in problems[:LISTED_ERRORS]]
     more = len(problems) - len(told)
     return "; ".join(told) + (f"; and {more} more" if more > 0 else "")
 

@@ -127,7 +127,7 @@ MEANING: Final[Mapping[str, str]] = {
     HTTPS: "must start with https:// and hold no spaces",
     EMAIL: "must be an e-mail address",
     FORGE_ACCOUNT: "must be <login> or <login>#<number>",
-    PUBLIC_KEY: "must be <type> <base64>, without options before it and without a comment after it",
+    PUBLIC_KEY: "must be <type> <base64>: remove the comment after the key, and any options before it",
     CERTIFICATE: "must be an armored OpenPGP certificate",
     PRINCIPAL: "must be one exact name, no pattern and no list",
     OPENPGP_FINGERPRINT: "must be the 40 hex digits of a primary key",

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 from pydantic import ValidationError
 
+from gitops_ctl.api.model import problems_of
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.trust_policy import (
     PersonKey,
@@ -62,7 +63,7 @@ def load_policy(data: bytes, *, path: str = POLICY_PATH) -> TrustPolicy:
     try:
         model = TrustPolicyDocument.model_validate_json(canonical_json(document.tree), by_alias=True, by_name=False)
     except ValidationError as error:
-        found = [_Finding(pointer_of(item["loc"]), item["msg"]) for item in error.errors(include_url=False)]
+        found = [_Finding(pointer_of(place), words) for place, words in problems_of(error)]
         raise _invalid(document, found) from None
     reading = _Reading(path=path)
     policy = reading.read(model, data=data)
