@@ -28,6 +28,7 @@ def register() -> None:
 
 def _policy(document: Document) -> Iterator[Flaw]:
     # Cryptography and models come in with the first trust policy, not with every changed file.
+    from gitops_ctl.trust import shadowed  # noqa: PLC0415
     from gitops_ctl.trust.lockout import HINT, lockout  # noqa: PLC0415
     from gitops_ctl.trust.policy import load_policy  # noqa: PLC0415
 
@@ -41,3 +42,5 @@ def _policy(document: Document) -> Iterator[Flaw]:
         yield Flaw(
             ErrorCode.RULE, f"nobody could change the policy any more: {why}", "/rules", HINT, severity="warning"
         )
+    for rule, words in shadowed.shadowed(policy):
+        yield Flaw(ErrorCode.RULE, words, f"/rules/{rule.number - 1}", shadowed.HINT, severity="warning")

@@ -17,6 +17,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.trust import shadowed
 from gitops_ctl.trust.lockout import HINT, lockout
 from gitops_ctl.trust.policy import TrustPolicy, load_policy
 
@@ -85,7 +86,7 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Format
         policy = load_policy(checkout.policy_at(commit, policy_path), path=policy_path)
     if output in (Format.TABLE, Format.WIDE):
         say(
-            f"root commit:    {commit}",
+            f"commit:         {commit}",
             f"policy digest:  {policy.digest}",
             f"key set digest: {policy.key_set_digest}",
             "",
@@ -94,6 +95,8 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Format
     write_result(_shown(policy, commit=commit, lockout=why), form=output)
     if why:
         say(f"warning: nobody could change the policy any more: {why}; {HINT}", err=True)
+    for _, words in shadowed.shadowed(policy):
+        say(f"warning: {words}; {shadowed.HINT}", err=True)
 
 
 trust.add_command(test)
