@@ -8,10 +8,10 @@ from datetime import datetime
 from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import NotFound, Refused
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.git.objects import RawCommit
 from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.transport import Credentials, FetchLimits, FetchRequest, GitTransport, Ref
+from gitops_ctl.git.transport import Credentials, Fetched, FetchLimits, FetchRequest, GitTransport, Ref
 from gitops_ctl.git.tree import entry_at
 from gitops_ctl.git.url import parse_url
 from gitops_ctl.trust.policy import TrustPolicy, load_policy
@@ -89,12 +89,21 @@ async def introduced(remote: Remote, *, transport: GitTransport, now: datetime) 
             limits=FetchLimits(timeout_s=remote.timeout_s),
             shallow_only=True,
         )
-        fetched = await transport.fetch(request)
+        fetched = await _fetched(transport, request)
         with ObjectStore.open(repository) as store:
             commit = store.commit(fetched.tip)
             policy = _policy(store, commit, path=remote.policy_path)
             signer = _signer(store, commit, policy=policy, now=now)
         yield Introduction(commit, signer, policy, repository)
+
+
+async def _fetched(transport: GitTransport, request: FetchRequest) -> Fetched:
+    try:
+        return await transport.fetch(request)
+    except GitopsError as error:
+        if error.code is ErrorCode.REF_NOT_FOUND:  # its own hint speaks of a GitSource, and there is none yet
+            error.hint = "push the branch, or name another with --branch"
+        raise
 
 
 def _policy(store: ObjectStore, commit: RawCommit, *, path: str) -> TrustPolicy:
@@ -117,5 +126,7 @@ def _signer(store: ObjectStore, commit: RawCommit, *, policy: TrustPolicy, now: 
     try:
         signer = signer_of(store, commit, policy=policy, revoked=policy.revoked, sight=Sight(now, now))
     except CommitRefused as error:
+        if error.where.person:
+            return f"a key of the policy, but such a commit would be refused ({error.message})"
         return f"nobody that the policy knows ({error.message})"
     return f"{signer.key.owner}, key {signer.fingerprint}"

@@ -1,11 +1,16 @@
 """What bootstrap shows before a person trusts a root (gitops.md, section 23.1, step 4)."""
 
 from pathlib import Path
+from unittest.mock import AsyncMock
 
-from gitops_ctl.cli.introduce import Introduction
+import pytest
+
+from gitops_ctl.cli.introduce import Introduction, _fetched, _signer
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import NotFound
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.policy import load_policy
-from tests.support.trust import Story, Team, person, policy_text, ssh_line
+from tests.support.trust import NOW, Story, Team, person, policy_text, ssh_line
 
 
 def test_the_root_is_shown_with_every_person_role_and_key_fingerprint(tmp_path: Path) -> None:
@@ -32,3 +37,20 @@ def test_the_root_is_shown_with_every_person_role_and_key_fingerprint(tmp_path: 
         "other key, of the proposer robot",
         f"    {team['robot'].fingerprint}",
     ]
+
+
+def test_a_known_key_with_another_committer_is_not_called_unknown(tmp_path: Path) -> None:
+    team = Team(tmp_path)
+    people = [person("ann", team["ann"], emails=["elsewhere@example.net"])]
+    text = policy_text(people, roles={"author": ["ann"], "approver": ["ann"], "admin": ["ann"]})
+    story = Story.begin(tmp_path / "repo", text, signer=team["ann"])
+    with ObjectStore.open(story.repo.git_dir) as store:
+        said = _signer(store, store.commit(story.root.commit), policy=load_policy(text.encode()), now=NOW)
+    assert said.startswith("a key of the policy, but such a commit would be refused (ann signed it, but the committer")
+
+
+async def test_a_missing_branch_names_the_option_for_it() -> None:
+    transport = AsyncMock(fetch=AsyncMock(side_effect=NotFound("no master", code=ErrorCode.REF_NOT_FOUND)))
+    with pytest.raises(NotFound) as caught:
+        await _fetched(transport, AsyncMock())
+    assert "--branch" in caught.value.hint
