@@ -11,7 +11,7 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
-from gitops_ctl.cli.kinds import Named, parse_named, ready_of
+from gitops_ctl.cli.kinds import Named, naming_the_others, parse_named, ready_of
 from gitops_ctl.cli.output import say
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
@@ -59,7 +59,7 @@ def reconcile(
 
 
 async def _set_suspend(target: Target, *, named: Named, value: bool) -> None:
-    async with connected(target) as client:
+    async with connected(target) as client, naming_the_others(client, named):
         tree = await set_suspend(client, named=named, value=value)
     say(f"{named} {'suspended' if value else 'resumed'}")
     if text_at(tree, "metadata", "annotations", ANNOTATION_OWNER_ID):
@@ -104,7 +104,7 @@ def _say_unless_ready(tree: JsonObject, named: Named) -> None:
 async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> None:
     token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
-    async with connected(target) as client:
+    async with connected(target) as client, naming_the_others(client, named):
         await client.patch_merge(named.path, body, manager=_MANAGER)
         say(f"{named} requested")
         deadline_s = clock.boot_s() + limit_s

@@ -4,6 +4,7 @@ The cluster says which Sync owns the object, whether it is held or drifted, and 
 holds that revision says the file, the commit that gave the document its content, who signed it and by which rule.
 """
 
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 import click
@@ -27,7 +28,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
 from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, Refused
-from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, int_at, object_at, objects_at, text_at
 from gitops_ctl.documents.index import DocumentCache, load_set
 from gitops_ctl.kube.mapper import Mapper
@@ -90,10 +91,11 @@ def explain_object(  # noqa: PLR0913  each is an option
     namespace: str,
     output: Format,
 ) -> None:
-    """Explain WHAT: an object (`<Kind>.<group>/<namespace>/<name>`), or a code such as GC1003."""
-    code = next((code for code in ErrorCode if what.upper() == code.label or what == code.slug), None)
-    if code is not None:
-        write_result(_code_result(code), form=output)
+    """Explain WHAT: an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or the reason of one, such as Unsigned."""
+    codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
+    codes = codes or [code for code in ErrorCode if what.lower() == code.reason.lower()]
+    if codes:
+        write_result(_code_result(codes[0]) if len(codes) == 1 else _codes_result(codes), form=output)
         return
     try:
         wanted = ObjectId.parse(what)
@@ -117,10 +119,25 @@ def _code_result(code: ErrorCode) -> Result:
     return Result("Code", data, Table(("FACT", "VALUE"), tuple((k, str(v)) for k, v in data.items())), (code.label,))
 
 
+def _codes_result(codes: Sequence[ErrorCode]) -> Result:
+    """For a reason that several codes share."""
+    table = Table(("CODE", "SLUG", "FIX"), tuple((code.label, code.slug, code.fix) for code in codes))
+    data: JsonObject = {"items": [_code_result(code).data for code in codes]}
+    return Result("CodeList", data, table, tuple(code.label for code in codes))
+
+
+def _as_served(wanted: ObjectId, served: Collection[GroupKind]) -> ObjectId:
+    """With its kind as the server writes it: kubectl takes any case."""
+    alike = [kind for kind in served if str(kind).lower() == str(wanted.group_kind).lower()]
+    return wanted._replace(group=alike[0].group, kind=alike[0].kind) if len(alike) == 1 else wanted
+
+
 async def _facts(target: Target, *, wanted: ObjectId) -> dict[str, JsonValue]:
     """What the cluster knows about the object."""
     async with connected(target) as client:
-        resource = await Mapper(client).group_kind(wanted.group_kind)
+        mapper = Mapper(client)
+        wanted = _as_served(wanted, (await mapper.all()).preferred)
+        resource = await mapper.group_kind(wanted.group_kind)
         wanted = _placed(wanted, is_namespaced=resource.namespaced, namespace=target.namespace)
         live = await client.find(resource.path(wanted.namespace, wanted.name)) or EMPTY
         if wanted.group_kind == OPERATION:

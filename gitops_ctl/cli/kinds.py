@@ -1,15 +1,22 @@
 """Our kinds as a person names them on a command line: `gsrc/network`, `sync/network`; and whether one is ready."""
 
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
-from typing import Final
+from typing import TYPE_CHECKING, Final
 from urllib.parse import quote
 
 from gitops_ctl.api.names import GROUP, VERSION
 from gitops_ctl.cli.connection import checked_name, require_namespace
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, text_at
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.transport import KubeClient
+
+_LISTED_NAMES = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +65,31 @@ def parse_named(text: str, *, namespace: str) -> Named:
         raise Refused(f"{text!r} is not <kind>/<name>", code=ErrorCode.USAGE, hint="write gsrc/<name> or gsync/<name>")
     require_namespace(namespace)
     return Named(kind, namespace, checked_name(name))
+
+
+def parse_sync_name(text: str, *, namespace: str) -> Named:
+    """From `<name>` or `gsync/<name>`.  Raises as `parse_named` does."""
+    word, slash, name = text.partition("/")
+    require_namespace(namespace)
+    return Named(SYNC, namespace, checked_name(name if slash and word.lower() in SYNC.words else text))
+
+
+@asynccontextmanager
+async def naming_the_others(client: "KubeClient", named: Named) -> AsyncIterator[None]:
+    """Where the object is not there, the hint names those of its kind that are."""
+    try:
+        yield
+    except NotFound as error:
+        with suppress(GitopsError):  # whoever may change one need not be allowed to list them
+            items = (await client.list_all(named.kind.path(named.namespace))).items
+            names = sorted(text_at(item, "metadata", "name") for item in items)
+            shown = ", ".join(names[:_LISTED_NAMES]) + (", ..." if len(names) > _LISTED_NAMES else "")
+            error.hint = (
+                f"name a {named.kind.name} that is in {named.namespace}: {shown}"
+                if names
+                else f"{named.namespace} has no {named.kind.name}; `gitops-ctl status` lists those of all namespaces"
+            )
+        raise
 
 
 def ready_of(tree: JsonObject) -> JsonObject:

@@ -14,6 +14,7 @@ from gitops_ctl.cli.rollout.status import is_under_way, rollout_summaries, write
 from gitops_ctl.cli.switches import is_fine, switch_summaries
 from gitops_ctl.cli.topology.status import is_running, topology_summaries
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at, text_at
 
 if TYPE_CHECKING:
@@ -92,7 +93,8 @@ def _write_details(item: JsonObject) -> None:
     held = objects_at(item, "held")
     if held:
         say("", f"{place}: {int_at(item, 'heldCount', default=len(held))} held")
-        for one in held:
+        # What only waits for another object comes after the cause.
+        for one in sorted(held, key=lambda one: text_at(one, "reason") == ErrorCode.DEPENDENCY_NOT_READY.reason):
             where = f" ({text_at(one, 'file')}:{int_at(one, 'line')})" if text_at(one, "file") else ""
             say(f"  {text_at(one, 'object')}{where}: {text_at(one, 'reason')}: {text_at(one, 'message')}")
         _write_rest(int_at(item, "heldCount") - len(held))

@@ -103,7 +103,8 @@ async def load_cluster(
     paths = _existing(names)
     if not paths:
         if named or context or not os.environ.get("KUBERNETES_SERVICE_HOST"):
-            raise _unreachable(f"no kubeconfig at {names}")
+            hint = "name one with --kubeconfig or KUBECONFIG; `gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line"
+            raise _unreachable(f"no kubeconfig at {names}", hint=hint)
         return await _in_cluster(clock or SystemClock())
     try:
         return await _of_person(of_files(paths, context=context), allow_exec=allow_exec, clock=clock or SystemClock())
@@ -294,5 +295,5 @@ def _translated(error: Exception, *, where: str) -> Exception:
     return refused(f"{where}: {text}")
 
 
-def _unreachable(message: str) -> BlockedError:
-    return BlockedError(message, code=ErrorCode.CLUSTER_UNREACHABLE)
+def _unreachable(message: str, *, hint: str = "") -> BlockedError:
+    return BlockedError(message, code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint)

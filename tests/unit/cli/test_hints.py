@@ -1,0 +1,53 @@
+"""What a slip or a guess on the command line is answered with.  Out of scope: a cluster (tests/cluster)."""
+
+import json
+from unittest.mock import AsyncMock, Mock
+
+import pytest
+
+from gitops_ctl.cli.explain import _as_served
+from gitops_ctl.cli.kinds import SYNC, Named, naming_the_others
+from gitops_ctl.cli.main import run
+from gitops_ctl.cli.status import _write_details
+from gitops_ctl.core.errors import Forbidden, NotFound
+from gitops_ctl.core.ids import GroupKind, ObjectId
+
+
+def test_status_lists_the_cause_before_what_waits_for_it(capsys) -> None:
+    held = [{"object": "A/a", "reason": "DependencyNotReady"}, {"object": "Namespace/b", "reason": "ApplyRefused"}]
+    _write_details({"held": held})
+    out = capsys.readouterr().out
+    assert out.index("Namespace/b") < out.index("A/a")
+
+
+@pytest.mark.parametrize(("given", "meant"), [("configmap/n/a", "ConfigMap/n/a"), ("other/n/a", "other/n/a")])
+def test_explain_takes_a_kind_in_any_case(given: str, meant: str) -> None:
+    assert str(_as_served(ObjectId.parse(given), [GroupKind("", "ConfigMap"), GroupKind("", "Secret")])) == meant
+
+
+def test_explain_takes_a_reason_and_lists_the_codes_that_share_one(capsys) -> None:
+    assert run(["explain", "PathNotAuthorised"]) == 0
+    assert "path-not-authorised" in capsys.readouterr().out
+    assert run(["explain", "DependencyNotReady", "-o", "json"]) == 0
+    assert [item["code"] for item in json.loads(capsys.readouterr().out)["items"]] == ["GC2009", "GC2105"]
+
+
+@pytest.mark.parametrize(
+    ("listed", "hint"),
+    [
+        (Mock(items=[{"metadata": {"name": "main"}}]), "name a Sync that is in team: main"),
+        (Mock(items=[]), "team has no Sync"),
+        (Forbidden("no list"), "as it was"),
+    ],
+)
+async def test_a_mistyped_name_is_answered_with_those_that_exist(listed: object, hint: str) -> None:
+    with pytest.raises(NotFound) as caught:
+        async with naming_the_others(Mock(list_all=AsyncMock(side_effect=[listed])), Named(SYNC, "team", "mian")):
+            raise NotFound("not there", hint="as it was")
+    assert caught.value.hint.startswith(hint)
+
+
+def test_no_kubeconfig_names_up_and_its_export_line(tmp_path, monkeypatch, capsys) -> None:
+    monkeypatch.setenv("KUBECONFIG", str(tmp_path / "none"))
+    assert run(["status"]) == 1
+    assert "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line" in capsys.readouterr().err
