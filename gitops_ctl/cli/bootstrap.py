@@ -361,8 +361,11 @@ def _write_next_steps(tenant: Tenant, rules: tuple[JsonObject, ...]) -> None:
     say("", f"GitSource and Sync {tenant.namespace}/{tenant.source} are there.  What is left to you:", "")
     say(f"1. {tenant.account} needs at least these rights.  Once the Sync shows its objects as held,")
     say(f"   `{give}` gives them:", "", *_indented(yaml.safe_dump_all(rights, sort_keys=False)), "")
+    if any("customresourcedefinitions" in list_at(rule, "resources") for rule in rules):
+        say("   It applies definitions: run that again once they are applied, for the kinds that they bring.", "")
     if any(RBAC_GROUP in list_at(rule, "apiGroups") for rule in rules):
-        say("   It applies roles: it must hold every right that they give, or have the verbs bind and escalate.", "")
+        say("   It applies roles: it must hold every right that they give, or have the verbs bind and escalate.")
+        say("   It gets these on its own roles by `rights --escalate`; they are a path to cluster-admin.", "")
     say(f"2. The Sync belongs into Git, below {tenant.path or 'the root'}, so that its consents come from there:")
     say("", *_indented(sync), "")
     say(f"3. `gitops-ctl status -n {tenant.namespace} --watch` shows how it goes.")

@@ -154,6 +154,7 @@ async def test_it_prints_the_rights_that_are_missing_and_the_document_for_git_an
         },
     ]
     assert "bind and escalate" in done.out
+    assert "`rights --escalate`" in done.out
     assert [rule["resources"] for rule in within["rules"]] == [["syncs"]]
     assert within["metadata"]["namespace"] == desk.namespace
     assert (document["kind"], document["metadata"]) == ("Sync", {"name": "main", "namespace": desk.namespace})

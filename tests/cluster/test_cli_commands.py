@@ -314,3 +314,24 @@ async def test_rights_of_a_sync_that_is_not_there_are_one_clear_error(world: Pro
     done = await desk("rights", "missing")
     assert (done.code, done.out) == (1, "")
     assert "missing" in done.err
+
+
+async def test_rights_let_a_role_be_applied_only_with_escalate(world: Product, desk: Desk) -> None:
+    group, meta = "rbac.authorization.k8s.io", {"name": "reader", "namespace": world.namespace}
+    head = {"apiVersion": f"{group}/v1", "metadata": meta}
+    reader = {**head, "kind": "Role", "rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}]}
+    bound = {**head, "kind": "RoleBinding", "roleRef": {"apiGroup": group, "kind": "Role", "name": "reader"}}
+    await world.admin.delete(f"/apis/{group}/v1/clusterrolebindings/{world.namespace}")
+    commit = world.push({"site/rbac.yaml": yaml.safe_dump_all([reader, bound])})
+    await world.until_reason("ObjectsHeld", sync="site")
+    plain = await desk("rights", "gsync/site")
+    assert ("escalate" in plain.out, "--escalate" in plain.err) == (False, True)
+    role, binding, *_ = yaml.safe_load_all((await desk("rights", "site", "--escalate")).out)
+    paths = {f"/apis/{group}/v1/{tree['kind'].lower()}s/{tree['metadata']['name']}": tree for tree in (role, binding)}
+    for path, tree in paths.items():
+        await world.admin.apply(path, tree, manager="tests")
+    try:
+        await world.until_applied(commit)
+    finally:
+        for path in paths:
+            await world.admin.delete(path)
