@@ -7,7 +7,7 @@ here: a consent counts as it is written.
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final, TypeVar
 
@@ -34,12 +34,13 @@ from gitops_ctl.kube.answers import FieldConflict, KindNotServed, NamespaceMissi
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.apply import encoded_body
 from gitops_ctl.sync.cluster import LiveCluster
+from gitops_ctl.sync.declared import terms_of
 from gitops_ctl.sync.digestview import our_fields, view_of
 from gitops_ctl.sync.fieldpath import owns
 from gitops_ctl.sync.holding import judged
 from gitops_ctl.sync.listing import Listing
 from gitops_ctl.sync.model import UNSEEN, Desired, DesiredState, Entry, Mode, OwnerId, Seen
-from gitops_ctl.sync.prune import PruneFacts, PruneSpec, Survivors, candidates, declared_beside, guard, survivors
+from gitops_ctl.sync.prune import PruneFacts, Survivors, candidates, declared_beside, guard, survivors
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 WIDTH: Final = 16
@@ -239,23 +240,27 @@ class _Comparing:
         seen = dict(await _bounded(found, self._see))
         others = await self.others()
         recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
-        spec = self._question.sync.spec.prune
+        own = await self._question.listing.document_of(self._question.sync, discovery=self._discovery)
+        terms = terms_of(self._question.sync, own, entries=self._question.entries)
         facts = PruneFacts(
             self._question.listing.owner_of(self._question.sync),
             lambda entry: seen[entry.id],
-            lambda item: bool(others.get(item)),
+            lambda item: item in others,
             live_uids=frozenset(
                 entry.uid for item, entry in self._question.entries.items() if item in self._state.objects
             )
             - {""},
-            enabled=spec.enabled,
+            enabled=terms.spec.enabled,
+            withheld=terms.withheld,
             declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others, recorded),
             plural_of=self._discovery.plural_of,
             in_doubt=await self._question.listing.in_doubt(self._question.sync, going=found, discovery=self._discovery),
         )
         sorted_ = survivors(found, facts=facts)
         total = len(self._question.entries)
-        limits = PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, await self._consent())
+        # In a checkout nobody stands behind a consent yet: it counts as it is written.
+        consent = text_at(own.tree, "metadata", "annotations", ANNOTATION_ALLOW_PRUNE) if own is not None else ""
+        limits = replace(terms.spec, consent=consent)
         guarded = guard(sorted_.doomed, remaining=len(self._state.lists - self._state.hidden), total=total, spec=limits)
         digest = guarded.digest if sorted_.doomed else ""
         return Removals(tuple(_removed(sorted_, blocked=guarded.message)), digest, guarded.message)
@@ -271,11 +276,6 @@ class _Comparing:
         except (BlockedError, TerminalError):
             return entry.id, UNSEEN
         return entry.id, view_of(live) if live is not None else None
-
-    async def _consent(self) -> str:
-        """The set that the document of the Sync names in the checkout."""
-        own = await self._question.listing.document_of(self._question.sync, discovery=self._discovery)
-        return text_at(own.tree, "metadata", "annotations", ANNOTATION_ALLOW_PRUNE) if own is not None else ""
 
 
 def _removed(found: Survivors, *, blocked: str) -> Iterable[Item]:

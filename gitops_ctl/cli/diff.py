@@ -32,6 +32,7 @@ from gitops_ctl.documents.worktree import repository_root
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.sync.clusters import Clusters
+from gitops_ctl.sync.declared import outdated
 from gitops_ctl.sync.diff import rendered
 from gitops_ctl.sync.inventory import InventoryStore, Unit, recorded_of
 from gitops_ctl.sync.listing import Listing, Load
@@ -137,8 +138,11 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
         answer = await compare(question)
         declared = [await _as_declared(question, one, trees=trees) for one in syncs]
         if declared != syncs:
+            own = await listing.applied_document_of(sync, discovery=await question.cluster.mapper.all())
+            waits = outdated(sync, own)
             sync, listing = _chosen(declared, wish), listing_of(syncs=lambda: declared)
-            answer = in_turn(answer, await compare(replace(question, sync=sync, listing=listing)))
+            then = await compare(replace(question, sync=sync, listing=listing))
+            answer = then if waits else in_turn(answer, then)
     return replace(answer, findings=await _findings(client, wish, sync, listing.documents_of(sync, revision=revision)))
 
 

@@ -88,9 +88,7 @@ class SyncController:
         self._world.listing.forget(key)
         self._world.let_go(key)
         await self._world.clusters.forget(key)
-        for other in self._world.syncs.all():
-            # Whoever waited for an object of the Sync that is gone may have it now.
-            self._world.wake(NamespacedName(other.metadata.namespace, other.metadata.name))
+        self._world.neighbour_went()
 
     def _newest(self, sync: Sync) -> str:
         revision = self._world.listing.revision_of(sync)

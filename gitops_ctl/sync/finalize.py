@@ -7,15 +7,15 @@ here as for every prune.
 from collections.abc import Iterable
 from dataclasses import replace
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.sync.declared import terms_of
 from gitops_ctl.sync.model import DesiredState
 from gitops_ctl.sync.order import HOLDERS
-from gitops_ctl.sync.prune import IN_DOUBT, PruneSpec, said_anew
+from gitops_ctl.sync.prune import IN_DOUBT, said_anew
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
 from gitops_ctl.sync.recovery import load_record
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
@@ -133,16 +133,15 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     # What its own folder still declares has not moved, whatever is broken elsewhere.
     unlisted = [entry for item, entry in memory.entries.items() if item not in state.lists]
     own = await world.listing.document_of(sync, discovery=discovery)
-    consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
-    spec = sync.spec.prune
+    terms = terms_of(sync, own, entries=memory.entries)
     removal = Removal(
         owner=world.listing.owner_of(sync),
         remover=remover,
         see=lambda entry: look_at_doomed(cluster, memory, entry, discovery=discovery),
-        listed_elsewhere=lambda item: bool(others.get(item)),
-        spec=PruneSpec(True, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
+        listed_elsewhere=lambda item: item in others,
+        spec=replace(terms.spec, enabled=True),
         own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
-        consent_commit=consent.commit if consent else "",
+        consent_commit=terms.consent_commit,
         declared=others.keys() | await world.listing.recorded_by_others(sync, going=memory.entries.values()),
         plural_of=discovery.plural_of,
         in_doubt=await world.listing.in_doubt(sync, going=unlisted, discovery=discovery),

@@ -10,6 +10,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
@@ -18,6 +19,7 @@ from gitops_ctl.documents.problem import in_reading_order
 from gitops_ctl.documents.setrules import judge_set, without_echoes
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.clusters import kubeconfig_of
+from gitops_ctl.sync.declared import declared_syncs, identity_of, other_places
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId
 from gitops_ctl.sync.order import HOLDERS
@@ -63,7 +65,7 @@ class Listing:
 
     def revision_of(self, sync: Sync) -> AcceptedRevision | None:
         """The newest revision that may have effects, None when there is none."""
-        found = self.revisions.get(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name))
+        found = self.revisions.get(_source_of(sync))
         return found if found is not None and found.trusted and found.effects_allowed else None
 
     async def state_of(self, sync: Sync, *, revision: AcceptedRevision, discovery: Discovery) -> DesiredState:
@@ -111,7 +113,6 @@ class Listing:
 
     def _elsewhere(self, sync: Sync) -> tuple[Elsewhere, ...]:
         """The other Syncs of the same source."""
-        source = (sync.metadata.namespace, sync.spec.source_ref.name)
         found = [
             Elsewhere(
                 other.metadata.name,
@@ -119,10 +120,8 @@ class Listing:
                 other.spec.target_namespace or "",
                 kubeconfig_of(other) != kubeconfig_of(sync),
             )
-            for other in list(self._syncs())
-            if (other.metadata.namespace, other.spec.source_ref.name) == source
-            and other.metadata.name != sync.metadata.name
-            and not other.metadata.deletion_timestamp
+            for other in self._of_source(sync)
+            if other.metadata.name != sync.metadata.name and not other.metadata.deletion_timestamp
         ]
         return tuple(sorted(found, key=lambda one: one.sync))
 
@@ -138,19 +137,19 @@ class Listing:
         self, commit: str, *, sync: Sync, revision: AcceptedRevision, discovery: Discovery
     ) -> Mapping[ObjectId, Desired]:
         """What a Sync asked for in an earlier commit of the source of `revision`; nothing when that cannot be read."""
-        earlier = replace(revision, commit=commit, tree="")
-        try:
-            return (await asyncio.to_thread(self._build, self._unit(sync), sync, earlier, discovery, {})).objects
-        except GitopsError:
-            return {}
+        return (await self._state_at(sync, replace(revision, commit=commit, tree=""), discovery)).objects
 
     async def listed_by_others(self, sync: Sync, *, discovery: Discovery) -> dict[ObjectId, set[OwnerId]]:
         """Which objects other Syncs of the same cluster ask for, by identity.
 
+        What one will ask for once the revision of `sync` has reached it is there without an owner: it is not pruned, but anybody may have it.
+
         Raises:
             GitopsError: the inventory of a Sync without a known revision cannot be read.
         """
-        found: dict[ObjectId, set[OwnerId]] = {}
+        # First: a Sync that is made meanwhile is then among the one or the other.
+        coming = await self._coming(sync, discovery)
+        found: dict[ObjectId, set[OwnerId]] = {item: set() for state in coming for item in state.lists}
         for other in await self._beside(sync):
             if not other.metadata.deletion_timestamp:
                 for item in await self._lists(other, discovery):
@@ -160,9 +159,54 @@ class Listing:
     async def in_doubt(self, sync: Sync, *, going: Iterable[Entry], discovery: Discovery) -> frozenset[ObjectId]:
         """Those of `going` that a document with a slip may stand for, in this Sync or in another one of its source."""
         revision = self.revision_of(sync)
+        coming = await self._coming(sync, discovery)
         same = [one for one in (sync, *await self._beside(sync)) if self.revision_of(one) is revision]
         states = [await self.newest_state(one, discovery=discovery) for one in same]
-        return perhaps_meant(going, states=[state for state in states if state is not None])
+        return perhaps_meant(going, states=[*coming, *(state for state in states if state is not None)])
+
+    async def _coming(self, sync: Sync, discovery: Discovery) -> list[DesiredState]:
+        """What neighbours ask for in the revision of `sync` and do not know yet: one commit can move a document and make its new Sync."""
+        revision = self.revision_of(sync)
+        if revision is None:
+            return []
+        found = await self._declared(sync, revision, discovery)
+        for other in await self._beside(sync):
+            theirs = self.revision_of(other)
+            if theirs is None or theirs.commit == revision.commit or other.metadata.deletion_timestamp:
+                continue
+            # Another source of the same branch polls at other times.
+            if (theirs.url, theirs.ref) == (revision.url, revision.ref):
+                found.append((other, await self._state_at(other, revision, discovery)))
+        return [state for other, state in found if await self._are_in_one_cluster(sync, other)]
+
+    async def _declared(
+        self, sync: Sync, revision: AcceptedRevision, discovery: Discovery
+    ) -> list[tuple[Sync, DesiredState]]:
+        """The Syncs of the same source that Git declares, also in each other, and that are not in the cluster as declared."""
+        live = {one.metadata.name: one for one in self._of_source(sync) if not one.metadata.deletion_timestamp}
+        local = [one for one in live.values() if kubeconfig_of(one) is None]
+        unread = [await self.newest_state(one, discovery=discovery) or DesiredState({}) for one in local]
+        found: dict[str, tuple[Sync, DesiredState]] = {}
+        while unread:
+            for other in declared_syncs(unread.pop()):
+                name = other.metadata.name
+                is_there = name in live and not other_places(live[name], other)
+                if is_there or name in found or name == sync.metadata.name or _source_of(other) != _source_of(sync):
+                    continue
+                found[name] = (other, await self._state_at(other, revision, discovery))
+                if kubeconfig_of(other) is None:
+                    unread.append(found[name][1])
+        return list(found.values())
+
+    async def _state_at(self, sync: Sync, revision: AcceptedRevision, discovery: Discovery) -> DesiredState:
+        """Not remembered; empty when the tree cannot be read."""
+        try:
+            return await asyncio.to_thread(self._build, self._unit(sync), sync, revision, discovery, {})
+        except GitopsError:
+            return DesiredState({})
+
+    def _of_source(self, sync: Sync) -> list[Sync]:
+        return [other for other in list(self._syncs()) if _source_of(other) == _source_of(sync)]
 
     async def newest_state(self, sync: Sync, *, discovery: Discovery) -> DesiredState | None:
         """What a Sync asks for now; None without a revision, or when its tree cannot be read as a whole."""
@@ -200,19 +244,31 @@ class Listing:
 
     async def document_of(self, sync: Sync, *, discovery: Discovery) -> Desired | None:
         """The document of a Sync itself in the newest revision of its source, wherever a unit of that source lists it."""
-        wanted = ObjectId("gitops-ctl.dev", "Sync", sync.metadata.namespace, sync.metadata.name)
-        for other in list(self._syncs()):
-            if (other.metadata.namespace, other.spec.source_ref) != (sync.metadata.namespace, sync.spec.source_ref):
-                continue
-            state = await self.newest_state(other, discovery=discovery)
-            if state is not None and wanted in state.objects:
-                return state.objects[wanted]
+        return await self._document_in(self._of_source(sync), identity_of(sync), discovery)
+
+    async def applied_document_of(self, sync: Sync, *, discovery: Discovery) -> Desired | None:
+        """The same in the Sync itself and in the one that applies it, so that no pass waits until all others are read."""
+        item = identity_of(sync)
+        owner = OwnerId.of_mark(sync.metadata.annotations.get(ANNOTATION_OWNER_ID, ""), identity=item)
+        parents = [one for one in self._of_source(sync) if self.owner_of(one) == owner] if owner else []
+        return await self._document_in([sync, *parents], item, discovery)
+
+    async def _document_in(self, syncs: Iterable[Sync], item: ObjectId, discovery: Discovery) -> Desired | None:
+        """What goes to another cluster is another object."""
+        for one in syncs:
+            state = await self.newest_state(one, discovery=discovery) if kubeconfig_of(one) is None else None
+            if state is not None and item in state.objects:
+                return state.objects[item]
         return None
 
     def forget(self, key: NamespacedName) -> None:
         """A Sync is gone."""
         self._states.pop(key, None)
         self._loading.pop(key, None)
+
+
+def _source_of(sync: Sync) -> NamespacedName:
+    return NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
 
 
 def _judged(documents: DocumentSet, *, namespace: str) -> DocumentSet:

@@ -76,6 +76,7 @@ class PruneFacts:
         declared: what this unit speaks of, and what others speak of or have on record.
         plural_of: the resource name of a kind, empty when it is not served.
         in_doubt: what `perhaps_meant` found.
+        withheld: why nothing goes although prune is enabled.
     """
 
     owner: OwnerId
@@ -86,6 +87,7 @@ class PruneFacts:
     declared: Collection[ObjectId] = ()
     plural_of: Callable[[GroupKind], str] = lambda _kind: ""
     in_doubt: Collection[ObjectId] = ()
+    withheld: str = ""
 
 
 def candidates(state: DesiredState, entries: Iterable[Entry]) -> tuple[Entry, ...]:
@@ -229,7 +231,7 @@ def _why_kept(entry: Entry, seen: View, facts: PruneFacts) -> str:
         return IN_DOUBT
     if seen.prune_disabled or entry.keep:
         return "its annotation disables prune"
-    return "" if facts.enabled else "spec.prune.enabled is not set"
+    return facts.withheld if facts.enabled else "spec.prune.enabled is not set"
 
 
 def _not_ours(entry: Entry, seen: View, facts: PruneFacts) -> bool:

@@ -7,11 +7,9 @@ import math
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.api.watched import request_of
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -19,14 +17,15 @@ from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.apply import Target
 from gitops_ctl.sync.cluster import NOTE_S, LiveCluster
 from gitops_ctl.sync.converge import REPAIRS, Pass, converge, kinds_of
+from gitops_ctl.sync.declared import identity_of, outdated, terms_of
 from gitops_ctl.sync.drift import cooled, due_s
 from gitops_ctl.sync.driftreport import describe, name_opponents
 from gitops_ctl.sync.earlier import Earlier
 from gitops_ctl.sync.listing import made_from_of
 from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, OwnerId, Seen, Unseen
+from gitops_ctl.sync.passevents import tell_pass
 from gitops_ctl.sync.plan import Drift, Facts, Plan, decide, plan
 from gitops_ctl.sync.prune import (
-    PruneSpec,
     candidates,
     declared_beside,
     hidden_entries,
@@ -213,6 +212,9 @@ async def work(world: World, found: Found) -> tuple[Outcome, float]:
     dirty, found.memory.dirty = found.memory.dirty, set()
     try:
         job = await _begin(world, found)
+        own = await world.listing.applied_document_of(found.sync, discovery=job.discovery)
+        if member := outdated(found.sync, own):
+            return await _follow_document(job, member), job.again_s
         planned = await _plan(job)
         run = job.new_pass()
         run.held.update({item.id: item for item in planned.held})
@@ -224,9 +226,24 @@ async def work(world: World, found: Found) -> tuple[Outcome, float]:
         found.memory.dirty |= dirty
         raise
     outcome = _outcome(job, run, pruned, (health, drift))
-    _tell(job, run, pruned)
+    tell_pass(run, pruned=pruned, tree=found.tree, revision=found.revision, emit=world.emit)
     _remember(job, run, pruned, health)
     return outcome, job.again_s
+
+
+async def _follow_document(job: _Work, member: str) -> Outcome:
+    """Apply nothing but the Sync's own document, where that is in its folder; the changed Sync begins the next pass."""
+    item, commit, run = identity_of(job.found.sync), job.found.revision.commit, job.new_pass()
+    job.memory.done = ()
+    job.sooner(10.0)
+    planned = await _plan(job)
+    run.held.update({one.id: one for one in planned.held if one.id == item})
+    await converge(run, [action for action in planned.applies if action.id == item])
+    text = f"its document at {commit} has another {member}: nothing else is applied until that document is"
+    requested = request_of(job.found.tree) if job.found.forced else ""
+    if held := run.held.get(item):
+        return Outcome(commit, (ErrorCode.OBJECTS_HELD, f"{text}; {held.why}: {held.message}"), requested=requested)
+    return Outcome(commit, progress=text, requested=requested)
 
 
 async def _begin(world: World, found: Found) -> _Work:
@@ -245,7 +262,8 @@ async def _begin(world: World, found: Found) -> _Work:
     job = _Work(world, found, cluster, await cluster.mapper.all(), state, _earlier(world, found, discovery))
     job.again_s = job.interval_s
     await _read_by_name(job)
-    if await world.listing.has_neighbours(sync) and _has_strangers(job):
+    memory.minds_others = _has_unlisted(job) or (await world.listing.has_neighbours(sync) and _has_strangers(job))
+    if memory.minds_others:
         job.others = await world.listing.listed_by_others(sync, discovery=job.discovery)
     return job
 
@@ -273,11 +291,15 @@ async def _read_by_name(job: _Work) -> None:
         memory.read.update(await job.remover.read(unwatched))
 
 
-def _has_strangers(job: _Work) -> bool:
-    """Whether this pass has to know what other Syncs ask for."""
+def _has_unlisted(job: _Work) -> bool:
+    """Whether something may be pruned, unless another Sync asks for it."""
     entries = job.memory.entries
-    if len(entries) > len(job.state.objects) or any(item not in job.state.lists for item in entries):
-        return True
+    return len(entries) > len(job.state.objects) or not job.state.lists.issuperset(entries)
+
+
+def _has_strangers(job: _Work) -> bool:
+    """Whether a declared object is, or may be, another Sync's."""
+    entries = job.memory.entries
     for item, desired in job.state.objects.items():
         seen = job.see(item, desired.gvk)
         if isinstance(seen, Unseen):
@@ -356,21 +378,21 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
     memory.unlisted_s = {entry.id: memory.unlisted_s.get(entry.id, job.now_s) for entry in found}
     if found and not run.interrupted:
         own = await job.world.listing.document_of(sync, discovery=job.discovery)
-        consent = own.consents.get(ANNOTATION_ALLOW_PRUNE) if own is not None else None
-        spec = sync.spec.prune
+        terms = terms_of(sync, own, entries=run.entries)
         recorded = await job.world.listing.recorded_by_others(sync, going=found)
         removal = Removal(
             owner=job.world.listing.owner_of(sync),
             remover=job.remover,
             see=job.see_doomed,
-            listed_elsewhere=lambda item: bool(job.others.get(item)),
-            spec=PruneSpec(spec.enabled, spec.max_percent, spec.allow_empty, consent.value if consent else ""),
+            listed_elsewhere=lambda item: item in job.others,
+            spec=terms.spec,
             own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
             live_uids=frozenset(run.entries[item].uid for item in state.objects if item in run.entries) - {""},
             remaining=len(state.lists - state.hidden),
-            consent_commit=consent.commit if consent else "",
+            consent_commit=terms.consent_commit,
             waits=waiting_for(found, unsure=job.unsure),
-            delay_s=to_seconds(spec.delay or "0s"),
+            delay_s=terms.delay_s,
+            withheld=terms.withheld,
             now_s=job.now_s,
             declared=declared_beside(found, state=state, entries=run.entries).union(job.others, recorded),
             plural_of=job.discovery.plural_of,
@@ -439,25 +461,6 @@ def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[
 def _may_go_by_itself(item: Held, run: Pass) -> bool:
     soon = {found.id for found in run.applied if found.retry}
     return item.why == ErrorCode.DEPENDENCY_NOT_READY.reason or item.id in soon
-
-
-def _tell(job: _Work, run: Pass, pruned: Pruned) -> None:
-    """One event for all fields that were taken back, one for what was made anew, and one for a removal, each with its commits."""
-    world, tree, revision = job.world, job.found.tree, job.found.revision
-    commit = f"{revision.commit} (signed by {revision.signer})" if revision.signer else revision.commit
-    taken = sorted((item.id, item.took_from) for item in run.applied if item.took_from)
-    if taken:
-        text = listed([f"{item} from {', '.join(managers)}" for item, managers in taken])
-        world.emit(tree, "Warning", "Drifted", f"took back fields of {text}, as declared at {commit}")
-    if run.recreated:
-        anew = sorted(run.recreated)
-        text = listed([f"{item.id} (uid {item.uid}), with the consent of {item.commit}" for item in anew])
-        world.emit(tree, "Normal", "Recreated", f"deleted and made again, as declared at {commit}: {text}")
-    if pruned.report is not None:
-        by = f", with the consent of {pruned.report.consent_commit}" if pruned.report.consent_commit else ""
-        count = pruned.report.count
-        what = "1 object" if count == 1 else f"{count} objects"
-        world.emit(tree, "Normal", "Pruned", f"removed {what} that {commit} does not declare{by}")
 
 
 def _remember(job: _Work, run: Pass, pruned: Pruned, health: Waiting) -> None:

@@ -29,7 +29,7 @@ class Removal:
         own: the Sync's ServiceAccount, for the order.
         waits: entries that are part of the set and go in a later pass.
         delay_s: how long no document of the set must have been there, counted up to `now_s`.
-        declared, plural_of, in_doubt: as in `PruneFacts`.
+        declared, plural_of, in_doubt, withheld: as in `PruneFacts`.
     """
 
     owner: OwnerId
@@ -47,6 +47,7 @@ class Removal:
     declared: Collection[ObjectId] = ()
     plural_of: Callable[[GroupKind], str] = lambda _kind: ""
     in_doubt: Collection[ObjectId] = ()
+    withheld: str = ""
 
 
 @dataclass(slots=True)
@@ -111,6 +112,7 @@ def _facts(removal: Removal) -> PruneFacts:
         removal.declared,
         removal.plural_of,
         removal.in_doubt,
+        removal.withheld,
     )
 
 

@@ -222,7 +222,8 @@ def _ready(outcome: Outcome) -> Condition:
     kept = f"; kept on purpose: {_mapped(outcome.kept)}" if outcome.kept else ""
     seen = f"; not watched: {listed(list(outcome.troubles))} ({NOT_WATCHED})" if outcome.troubles else ""
     what = "1 object" if outcome.objects == 1 else f"{outcome.objects} objects"
-    return Condition("Ready", "True", SUCCEEDED, f"applied {what}{at}{kept}{seen}")
+    none = "" if outcome.objects else "; no document lies below spec.path"
+    return Condition("Ready", "True", SUCCEEDED, f"applied {what}{at}{none}{kept}{seen}")
 
 
 def _against(outcome: Outcome) -> Iterator[tuple[ErrorCode, str]]:

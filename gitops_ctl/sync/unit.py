@@ -50,6 +50,7 @@ class Memory:
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
         unlisted_s: since when each entry is without a document, on the boot clock.
         waits: the last pass left objects that are not healthy yet.
+        minds_others: the last pass depended on what other Syncs ask for.
         done: key of the last pass that came to its end; `due_s` is when it wants to look again.
     """
 
@@ -73,6 +74,7 @@ class Memory:
     wait_key: tuple[object, ...] = ()
     wait_since_s: float = 0.0
     waits: bool = False
+    minds_others: bool = False
     done: tuple[object, ...] = ()
     due_s: float = 0.0
     requested: str = ""

@@ -171,6 +171,13 @@ class World:
                 memory.read_at_s = -math.inf  # also a pass that is at work just now must be followed by another
                 self.wake(key)
 
+    def neighbour_went(self) -> None:
+        """A Sync is gone: whoever waited for an object of it may have that now, and no informer tells them."""
+        for key, memory in self.units.items():
+            if memory.minds_others:
+                memory.read_at_s = -math.inf  # also a pass that is at work just now must be followed by another
+            self.wake(key)
+
     def lost(self, unit: NamespacedName) -> None:
         """A kind can be seen no longer: the unit reads what it has of it by name, now and not at its interval."""
         memory = self.units.get(unit)

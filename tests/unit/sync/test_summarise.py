@@ -139,7 +139,7 @@ def test_a_drifted_object_says_how_many_fields_are_not_listed() -> None:
 @pytest.mark.parametrize(("count", "told"), [(0, "0 objects"), (1, "1 object"), (2, "2 objects")])
 def test_one_object_is_no_plural(count: int, told: str) -> None:
     found: Any = condition_of(status(Outcome(revision=COMMIT, complete=True, objects=count)), "Ready")
-    assert found["message"] == f"applied {told} at {COMMIT}"
+    assert found["message"] == f"applied {told} at {COMMIT}" + ("" if count else "; no document lies below spec.path")
 
 
 def test_a_kind_that_may_not_be_watched_is_named_with_what_helps() -> None:

@@ -1,0 +1,148 @@
+"""Syncs that Git declares: the whole room against the double (promise P2, R03).
+
+One commit can change a Sync and what it applies, and the two are applied one after the other.
+"""
+
+from collections.abc import AsyncIterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from gitops_ctl.api.names import API_VERSION
+from tests.doubles.apiserver import FakeApiServer
+from tests.support.sync_cluster import SOURCE, Bench, document, fake_bench, until
+
+pytestmark = pytest.mark.simulation
+
+PRUNE = {"enabled": True}
+
+
+@pytest.fixture
+async def site(tmp_path: Path) -> AsyncIterator[Bench]:
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as made:
+        yield made
+
+
+def sync(name: str, **spec: Any) -> dict[str, str]:
+    """The file of a Sync that reads the folder of its name; all lie in that of `a`."""
+    wanted = {"sourceRef": {"name": SOURCE}, "serviceAccountName": "applier", "path": name, "prune": PRUNE, **spec}
+    tree = {"apiVersion": API_VERSION, "kind": "Sync", "metadata": {"name": name, "namespace": "lab"}, "spec": wanted}
+    return {f"a/sync-{name}.yaml": document(tree)}
+
+
+def maps(site: Bench, *files: str, value: str = "1") -> dict[str, str]:
+    return {f"{file}.yaml": site.config_map(file.rpartition("/")[2], value) for file in files}
+
+
+async def both_from_git(site: Bench) -> None:
+    """`a` applies itself and `b`; each has two ConfigMaps."""
+    site.push({**sync("a"), **sync("b"), **maps(site, "a/a1", "a/a2", "b/b1", "b/b2")})
+    await site.sync("a", path="a", prune=PRUNE)
+    await settled(site, "a", "b")
+
+
+async def settled(site: Bench, *names: str) -> None:
+    for name in names:
+        await site.until_ready(name)
+    await site.until_idle()
+
+
+async def uid(site: Bench, name: str) -> str:
+    found = await site.get("configmaps", name)
+    return str(found["metadata"]["uid"]) if found else ""
+
+
+@pytest.mark.parametrize("through", ["", "between"])
+async def test_R03_what_moves_to_a_sync_that_the_same_commit_makes_is_adopted(site: Bench, through: str) -> None:
+    await both_from_git(site)
+    before = await uid(site, "a1")
+    syncs = {**sync(through), f"{through}/new.yaml": sync("new")["a/sync-new.yaml"]} if through else sync("new")
+    site.push({**syncs, **maps(site, "new/a1")}, delete=["a/a1.yaml", "a/a2.yaml"])
+    await settled(site, *filter(None, ("a", through, "new")))
+    assert (await uid(site, "a1"), await uid(site, "a2")) == (before, "")
+
+
+async def test_R03_what_moves_with_the_folder_of_another_sync_is_adopted(site: Bench) -> None:
+    await both_from_git(site)
+    before = [await uid(site, name) for name in ("a1", "b1", "b2")]
+    site.push({**sync("b", path="c"), **maps(site, "c/a1", "c/b1", "c/b2")}, delete=["a/a1.yaml", "b/b1.yaml"])
+    await settled(site, "a", "b")
+    assert [await uid(site, name) for name in ("a1", "b1", "b2")] == before
+
+
+async def test_R03_what_moves_to_a_source_of_the_same_branch_waits_for_its_poll(site: Bench) -> None:
+    site.publish(site.push(maps(site, "a/a1", "a/a2", "b/b1")), source="other")
+    await site.sync("a", path="a", prune=PRUNE)
+    await site.sync("b", path="b", sourceRef={"name": "other"})
+    await settled(site, "a", "b")
+    before = await uid(site, "a1")
+    commit = site.push(maps(site, "b/a1"), delete=["a/a1.yaml"])
+    await settled(site, "a")
+    site.publish(commit, source="other")
+    await settled(site, "b")
+    assert await uid(site, "a1") == before
+
+
+@pytest.mark.parametrize("name", ["a", "b"])
+async def test_the_commit_that_switches_prune_off_prunes_nothing(site: Bench, name: str) -> None:
+    await both_from_git(site)
+    site.push(sync(name, prune={"enabled": False}), delete=[f"{name}/{name}1.yaml"])
+    await settled(site, "a", "b")
+    assert await uid(site, f"{name}1")
+
+
+@pytest.mark.parametrize("name", ["a", "b"])
+async def test_the_commit_that_suspends_applies_nothing_else(site: Bench, name: str) -> None:
+    await both_from_git(site)
+    site.push({**sync(name, suspend=True), **maps(site, f"{name}/{name}1", value="2")})
+    await site.until_reason("Suspended", name=name)
+    await site.until_idle()
+    assert (await site.get("configmaps", f"{name}1"))["data"] == {"key": "1"}
+
+
+@pytest.mark.parametrize(
+    ("name", "spec"),
+    [
+        ("b", {"prune": {"enabled": True, "allowEmpty": True}}),
+        ("b", {"path": "none", "prune": {"enabled": True, "allowEmpty": True}}),
+        ("a", {"path": "none", "prune": {"allowEmpty": True}}),
+    ],
+)
+async def test_promise_02_an_edit_of_a_sync_with_kubectl_deletes_nothing(site: Bench, name: str, spec: Any) -> None:
+    await both_from_git(site)
+    site.push(sync("b", prune={"enabled": False}), delete=["b/b1.yaml"])
+    await settled(site, "a", "b")
+    if name == "b":
+        # Else it is put back before anybody can tell what came of it.
+        await site.admin.patch_merge(site.sync_path("a"), {"spec": {"suspend": True}}, manager="kubectl-patch")
+        await site.until_reason("Suspended", name="a")
+    await site.admin.patch_merge(site.sync_path(name), {"spec": spec}, manager="kubectl-patch")
+    await site.request(name=name)
+    assert all([await uid(site, one) for one in ("a1", "a2", "b1", "b2")])
+    assert "document" in (await site.condition(name))["message"]
+
+
+async def test_a_sync_whose_document_cannot_be_applied_says_why_it_waits(site: Bench) -> None:
+    site.push({**sync("a", targetNamespace="lab"), **maps(site, "a/a1")})
+    await site.sync("a", path="a", prune=PRUNE, targetNamespace="kube-system")
+    ready = await site.until_reason("ObjectsHeld", name="a")
+    assert "has another spec.targetNamespace" in ready["message"]
+    assert "FieldConflict" in ready["message"]
+
+
+async def test_who_waited_for_a_sync_that_is_gone_takes_its_objects_at_once(site: Bench) -> None:
+    site.push(maps(site, "a/a1"))
+    await site.sync("old", path="a")
+    await settled(site, "old")
+    await site.sync("new", path="a")
+    await site.until_held("OwnedElsewhere", name="new")
+    await site.admin.delete(site.sync_path("old"))
+    await until(lambda: site.inventory("new"), timeout_s=15.0, what="it is adopted before the next look")
+
+
+async def test_a_folder_without_documents_is_named_as_such(site: Bench) -> None:
+    site.push(maps(site, "a/a1"))
+    await site.sync("a", path="typo")
+    await settled(site, "a")
+    assert "no document lies below spec.path" in (await site.condition("a"))["message"]
