@@ -14,15 +14,16 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import BlockedError, Conflict, Forbidden, NotFound, TerminalError
 from gitops_ctl.documents.splice import SpliceRefused
 from gitops_ctl.forge.adapter import ForgeAdapter
-from gitops_ctl.forge.branchname import MOST_SUFFIX, branch_name, number_of, with_suffix
-from gitops_ctl.forge.content import FileEdit, edit_digest
+from gitops_ctl.forge.asked import Asked, Outcome
+from gitops_ctl.forge.branchname import MOST_SUFFIX, number_of, with_suffix
+from gitops_ctl.forge.content import edit_digest
 from gitops_ctl.forge.conversation import CLOSE_MARKER, OPEN_MARKER
 from gitops_ctl.forge.desk import Authorship, BaseView, Desk
 from gitops_ctl.forge.errors import AlreadyExists, BaseMissing
 from gitops_ctl.forge.lookup import PullLookup
 from gitops_ctl.forge.marker import Marker, read_marker, same_body, with_block
-from gitops_ctl.forge.model import Action, Decision, Ended, Facts, Pull, Refresh, Remembered, Tip, Wanted
-from gitops_ctl.forge.neutral import MergeState, PullRequest, Review
+from gitops_ctl.forge.model import Action, Decision, Facts, Pull, Remembered, Tip, Wanted
+from gitops_ctl.forge.neutral import PullRequest
 from gitops_ctl.forge.plan import decide
 from gitops_ctl.forge.project import base_missing, project_of, require_same
 from gitops_ctl.forge.text import Told, body_of, commit_message, diff_of, title_of
@@ -40,49 +41,6 @@ _NO_REOPEN: Final = (Conflict, Forbidden, NotFound, TerminalError)
 Record = Callable[[Remembered], Awaitable[None]]
 
 log = structlog.get_logger(__name__)
-
-
-@dataclass(frozen=True, slots=True)
-class Asked:
-    """What one Proposal asks for.
-
-    Attributes:
-        told: everything for texts; its branch is filled in here, its notes by the edits.
-        operation: UID of the operation.
-        ended: see `model.Wanted`.
-        reopen: the unanswered annotation of a person; empty for none.
-    """
-
-    told: Told
-    operation: str
-    ended: Ended = ""
-    reopen: str = ""
-    refresh: Refresh = Refresh.ON_CONFLICT
-
-    @property
-    def edits(self) -> tuple[FileEdit, ...]:
-        return self.told.edits
-
-    @property
-    def first_branch(self) -> str:
-        return branch_name(self.told.subject, purpose=self.told.purpose)
-
-
-@dataclass(frozen=True, slots=True)
-class Outcome:
-    """What a pass came to.
-
-    Attributes:
-        warning: something that a person may want to know and that stops nothing.
-        diff: for plain Git, the change as a unified diff.
-    """
-
-    decision: Decision
-    reviews: tuple[Review, ...] = ()
-    merge: MergeState | None = None
-    head: str = ""
-    warning: str = ""
-    diff: str = ""
 
 
 @dataclass(slots=True)

@@ -39,8 +39,9 @@ from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, int_at, list_at, object_at, text_at
 from gitops_ctl.forge import access
 from gitops_ctl.forge.adapter import ForgeAdapter
+from gitops_ctl.forge.asked import Asked, Outcome
 from gitops_ctl.forge.branchname import branch_name
-from gitops_ctl.forge.carrier import Asked, Carrier, Outcome
+from gitops_ctl.forge.carrier import Carrier
 from gitops_ctl.forge.content import edits_of
 from gitops_ctl.forge.errors import TokenRejected
 from gitops_ctl.forge.model import Action, Decision, Ended, Refresh, Remembered

@@ -11,7 +11,7 @@ from gitops_ctl.core.conditions import Condition, cut, listed, merge_conditions
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 from gitops_ctl.core.redact import redact_text
-from gitops_ctl.forge.carrier import Outcome
+from gitops_ctl.forge.asked import Outcome
 from gitops_ctl.forge.model import Remembered
 from gitops_ctl.forge.neutral import MergeState, Review, latest_reviews
 from gitops_ctl.forge.plan import DECLINED, DELETED, MODIFIED, OPEN, OTHER_BASE, REVERTED

@@ -9,7 +9,8 @@ from typing import Any
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.splice import Edit
-from gitops_ctl.forge.carrier import Asked, Carrier, Outcome
+from gitops_ctl.forge.asked import Asked, Outcome
+from gitops_ctl.forge.carrier import Carrier
 from gitops_ctl.forge.content import FileEdit
 from gitops_ctl.forge.desk import Authorship, Desk
 from gitops_ctl.forge.model import Remembered
