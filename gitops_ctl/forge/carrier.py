@@ -218,7 +218,18 @@ class Carrier:
             text_differs=whole is not None and not same_body(pull.body, self._body(pull, whole, view)),
             marked=whole is not None,
             other_base=pull.base.branch != self._desk.base_branch,
+            other_edits=whole is not None and await self._brought_other(pull, whole, view),
         )
+
+    async def _brought_other(self, pull: PullRequest, marker: Marker, view: BaseView | None) -> bool:
+        """Whether a merged one was about other edits.  What is not known may be a revert, and that is not proposed again."""
+        if pull.state != "merged" or self._asked.ended or view is None or not view.edited.changed:
+            return False
+        merge, edits = pull.merge_sha or marker.head, self._asked.edits
+        if marker.op != self._asked.operation or not await self._desk.reach(marker.base, merge):
+            return False
+        same = marker.content == await self._desk.content_at(marker.base, edits)
+        return not same and not await self._desk.has_change(merge, edits)
 
     async def _closed_by_us(self, pull: PullRequest) -> bool:
         assert self._forge is not None

@@ -124,6 +124,24 @@ class Desk:
         except GitopsError:
             return ""
 
+    async def has_change(self, commit: str, edits: tuple[FileEdit, ...]) -> bool:
+        """Whether an older base had the result of all edits."""
+        try:
+            return not (await self.view(commit, edits)).edited.changed
+        except GitopsError:
+            return False
+
+    async def reach(self, oldest: str, *later: str) -> bool:
+        """Whether these commits of the base can be read; a copy that begins after them is deepened first."""
+        if await asyncio.to_thread(self._contains, oldest, *later):
+            return True
+        try:
+            await self._git.fetch(replace(self._request, known=oldest, shallow_only=False))
+        except GitopsError as error:
+            if error.code is not ErrorCode.FETCH_TOO_LARGE:
+                raise
+        return await asyncio.to_thread(self._contains, oldest, *later)
+
     async def is_in(self, base: str, commit: str) -> bool:
         """Whether the history of the base holds a commit, as far as it is known here."""
         return await asyncio.to_thread(self._is_in, base, commit)
@@ -182,6 +200,10 @@ class Desk:
             tree = store.links(commit).tree
             done = edited(lambda path: read_file(store, tree, path), edits)
             return BaseView(commit, done, content_hash(done.files))
+
+    def _contains(self, *commits: str) -> bool:
+        with self._store() as store:
+            return all(store.contains(commit) for commit in commits)
 
     def _is_in(self, base: str, commit: str) -> bool:
         with self._store() as store, suppress(NotFound):

@@ -98,6 +98,7 @@ class Pull:
         text_differs: our block in its body is not what it should be.
         marked: its marker is whole.
         other_base: it goes into another branch than the one that the source follows.
+        other_edits: it is merged, and known to have brought another change than the one that is wanted now.
     """
 
     number: int
@@ -110,6 +111,7 @@ class Pull:
     text_differs: bool = False
     marked: bool = True
     other_base: bool = False
+    other_edits: bool = False
 
 
 @dataclass(frozen=True, slots=True)

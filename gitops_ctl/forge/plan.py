@@ -129,6 +129,8 @@ def _rebuild_or(facts: Facts, tip: Tip, otherwise: Action) -> Decision:
 
 
 def _merged(facts: Facts, pull: Pull) -> Decision:
+    if pull.other_edits:
+        return Decision(Action.NEXT_BRANCH, "Pending", PENDING, "another change than the one that was merged")
     if facts.wanted.reopen or (pull.marked and pull.operation != facts.wanted.operation):
         return Decision(
             Action.NEXT_BRANCH, "Pending", PENDING, f"pull request {pull.number} was merged and reverted; asked anew"

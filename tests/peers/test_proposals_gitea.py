@@ -5,6 +5,7 @@ In scope: the whole path from the object to the pull request and back.  Out of s
 """
 
 import asyncio
+import shutil
 from collections.abc import AsyncIterator
 from pathlib import Path
 from unittest import mock
@@ -53,6 +54,18 @@ async def test_a_merge_with_the_button_is_seen_by_its_content(desk: GiteaDesk, h
     merged = await desk.woken_until("Merged")
     assert merged["status"]["phase"] == "Merged"
     assert "kubeProxyReplacement: true" in desk.repo.git("show", f"{_fetched(desk)}:{FILE}")
+
+
+async def test_another_change_after_a_merge_is_proposed_also_from_a_copy_without_history(desk: GiteaDesk):
+    status = await desk.opened()
+    await desk.stop()
+    desk.repo.merge(status["number"], how="squash")
+    desk.repo.push("main", {"README.md": "# later\n"})
+    shutil.rmtree(desk.folder / "cache")
+    await desk.ask(changes=(PORT,))
+    await desk.start()
+    after = await desk.woken_until_it(lambda it: it["status"]["observedGeneration"] == 2, what="it is seen")
+    assert (ready_of(after)["reason"], after["status"]["branch"]) == ("Open", f"{status['branch']}-2")
 
 
 def _fetched(desk: GiteaDesk) -> str:
