@@ -157,16 +157,19 @@ class Carrier:
             return None
         if not await self._is_ours(branch, commit, pull=pull, view=view):
             return Tip(commit, ours=False)
-        if view is None or self._asked.ended:
-            return Tip(commit, ours=True)
-        return await self._desk.look(branch, commit, base=view, edits=self._asked.edits)
+        tip = Tip(commit, ours=True)
+        if view is not None and not self._asked.ended:
+            tip = await self._desk.look(branch, commit, base=view, edits=self._asked.edits)
+        if commit == self.remembered.pushing:
+            await self._arrived(commit, tip)
+        return tip
 
     async def _is_ours(self, branch: str, commit: str, *, pull: PullRequest | None, view: BaseView | None) -> bool:
         """Whether we made the tip.  People can edit the marker, so a commit that only it names must carry our signature."""
         if commit in (self.remembered.head, self.remembered.pushing):
             return True
-        marker = self._marker_of(pull)
-        if marker is not None and marker.head == commit:
+        marker = read_marker(pull.body) if pull is not None else None
+        if isinstance(marker, Marker) and marker.head == commit:
             return await self._desk.is_signed(branch, commit, signer=self._by.signer)
         return await self._would_be(branch, commit, view)
 
@@ -202,6 +205,7 @@ class Carrier:
     async def _pull_facts(self, pull: PullRequest, view: BaseView | None) -> Pull:
         marker = read_marker(pull.body)
         whole = marker if isinstance(marker, Marker) else None
+        due = self._marker_of(pull)
         content = whole.content if whole else ""
         if pull.state == "closed" and whole and view is not None:
             # When the base has moved since, the same edits gave another digest then.
@@ -215,7 +219,7 @@ class Carrier:
             content=content,
             operation=whole.op if whole else "",
             closed_for=whole.closed_for if whole else (),
-            text_differs=whole is not None and not same_body(pull.body, self._body(pull, whole, view)),
+            text_differs=due is not None and not same_body(pull.body, self._body(pull, due, view)),
             marked=whole is not None,
             other_base=pull.base.branch != self._desk.base_branch,
             other_edits=whole is not None and await self._brought_other(pull, whole, view),
@@ -386,15 +390,26 @@ class Carrier:
         return Marker(purpose, operation, seen.view.content, seen.view.commit, head, self.remembered.declined)
 
     def _marker_of(self, pull: PullRequest | None) -> Marker | None:
-        """The one that the body should have while the commit stays."""
-        found = read_marker(pull.body) if pull is not None else None
-        return replace(found, op=self._asked.operation) if isinstance(found, Marker) else None
+        """The one that the body should have while the commit stays; a pass may have ended between its push and its text."""
+        if pull is None or not isinstance(found := read_marker(pull.body), Marker):
+            return None
+        last = self.remembered
+        if found.head != last.head == pull.head.sha and last.base and last.content:
+            found = replace(found, head=last.head, base=last.base, content=last.content)
+        return replace(found, op=self._asked.operation)
 
     def _body(self, pull: PullRequest, marker: Marker, view: BaseView | None) -> str:
         marker = replace(marker, op=self._asked.operation)
         return with_block(pull.body, text=body_of(self._told(pull.head.branch, view)), marker=marker)
 
     # -- remember ----------------------------------------------------------------------------------------------------
+
+    async def _arrived(self, commit: str, tip: Tip) -> None:
+        """Finish the record of a push whose answer never came: the next push takes its place in `pushing`."""
+        self.remembered = replace(self.remembered, head=commit, pushing="", pushing_branch="")
+        if tip.same_edit:
+            content = await self._desk.content_at(tip.parent, self._asked.edits)
+            self.remembered = replace(self.remembered, base=tip.parent, content=content)
 
     def _decline(self, digests: tuple[str, ...], *, wanted: Wanted) -> None:
         """Add to what a person has declined; a request to open it again takes the present content out."""

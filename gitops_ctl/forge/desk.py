@@ -242,6 +242,7 @@ class Desk:
                 is_current=same and parent == base.commit,
                 same_edit=same,
                 conflicts=any(_conflicts(store, path, (parent, commit, base.commit)) for path in done.changed),
+                parent=parent,
             )
 
     def _commit(self, base: BaseView, message: str, by: Authorship) -> str:

@@ -78,6 +78,7 @@ class Tip:
         is_current: it stands on the base tip and holds exactly what is wanted.
         same_edit: it holds what is wanted, seen from the commit that it stands on.
         conflicts: the base has moved so that the two cannot be merged.
+        parent: the commit that it stands on; empty when that was not looked at.
     """
 
     commit: str
@@ -85,6 +86,7 @@ class Tip:
     is_current: bool = False
     same_edit: bool = False
     conflicts: bool = False
+    parent: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,9 +2,11 @@
 
 import pytest
 
+from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.documents.splice import Edit
 from gitops_ctl.forge.content import FileEdit
-from tests.support.proposals import ADD, REPLACE, TEXT, VALUES, Desktop
+from gitops_ctl.forge.marker import Marker, read_marker
+from tests.support.proposals import ADD, REPLACE, TEXT, VALUES, Crash, Desktop, no_point
 
 ON_TOP: FileEdit = (VALUES, Edit(0, "/kubeProxyReplacement", "replace", True, "strict"))
 
@@ -25,3 +27,31 @@ async def test_a_reverted_part_of_a_merged_change_is_not_proposed_again(desk: De
     desk.remote.commit({VALUES: TEXT + "k8sServicePort: 7445\n"})
     desk.edits = (REPLACE,)
     assert (await desk.run()).decision.reason == "MergedButNotEffective"
+
+
+async def ended_at(desk: Desktop, call: str, when: str, ends: type[Exception] = Crash) -> None:
+    """One pass that ends at that point."""
+
+    def point(*here: str) -> None:
+        if here == (call, when):
+            raise ends(f"{when} {call}")
+
+    desk.watch(point)
+    with pytest.raises(ends):
+        await desk.run()
+    desk.watch(no_point)
+
+
+async def test_a_push_whose_answer_was_lost_stays_ours(desk: Desktop):
+    await desk.run()
+    desk.remote.commit({"README.md": "# moved\n"})
+    desk.edits = (REPLACE, ADD)
+    await ended_at(desk, "push", "after")
+    await desk.run()
+    status, marker = desk.status, read_marker(desk.forge.pulls[1].body)
+    assert (status.head, status.base, status.pushing) == (desk.remote.head(desk.branch), desk.remote.head("main"), "")
+    assert isinstance(marker, Marker)
+    assert (marker.head, marker.base, marker.content) == (status.head, status.base, status.content)
+    desk.edits = (ADD,)
+    await ended_at(desk, "push", "before", Unavailable)
+    assert (await desk.run()).decision.reason == "Open"
