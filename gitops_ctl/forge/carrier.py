@@ -267,6 +267,10 @@ class Carrier:
         if self._forge is None:
             return None
         assert seen.view is not None
+        if self.remembered.number and (seen.pull is None or seen.pull.state != "open"):
+            # Should the answer be lost, the look-up must know that the remembered one may not be the newest, and where to look.
+            self.remembered = replace(self.remembered, phase="Pending", branch=seen.facts.branch)
+            await self._record(self.remembered)
         told = self._told(seen.facts.branch, seen.view)
         body = with_block("", text=body_of(told), marker=self._marker(seen, head))
         branch, base = seen.facts.branch, self._desk.base_branch

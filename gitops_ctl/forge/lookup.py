@@ -25,10 +25,11 @@ class PullLookup:
         """The pull request, and the memory without a number that is not ours any more."""
         branch = remembered.branch or self.first
         if remembered.number and (known := await self._known(remembered)) is not None:
-            if known.state == "open" or known.head.branch == branch:
+            here = known if known.head.branch == branch else None
+            if known.state == "open" or (here is not None and remembered.phase != "Pending"):
                 return known, remembered
-            # It was given up for a branch of another name, whose pull request was not recorded, or not made.
-            return await self.open_one(branch), remembered
+            # Another one was begun, under this name or the next: it was not recorded, or not made.
+            return await self.open_one(branch) or await self._after(known, branch) or here, remembered
         return await self.open_one(branch) or await self._marked(), replace(remembered, number=0, url="")
 
     async def open_one(self, branch: str) -> PullRequest | None:
@@ -46,11 +47,18 @@ class PullLookup:
         is_ours = branch == remembered.branch or number_of(branch, first=self.first) > 0
         return known if is_ours and not known.is_fork else None
 
+    async def _after(self, known: PullRequest, branch: str) -> PullRequest | None:
+        newer = (pr for pr in await self._all_marked() if pr.number > known.number and pr.head.branch == branch)
+        return max(newer, key=lambda pr: pr.number, default=None)
+
     async def _marked(self) -> PullRequest | None:
+        return max(await self._all_marked(), key=lambda pr: (pr.state == "open", pr.number), default=None)
+
+    async def _all_marked(self) -> list[PullRequest]:
         fits = []
         for pr in await self.forge.find_by_marker(search_text(self.purpose)):
             marker = read_marker(of_project(pr, self.project).body)
             known = isinstance(marker, Marker) and marker.purpose == self.purpose
             if known and number_of(pr.head.branch, first=self.first) and not pr.is_fork and pr.base.branch == self.base:
                 fits.append(pr)
-        return max(fits, key=lambda pr: (pr.state == "open", pr.number), default=None)
+        return fits

@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.core.errors import Unavailable
+from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.documents.splice import Edit
 from gitops_ctl.forge.content import FileEdit
 from gitops_ctl.forge.marker import Marker, read_marker
@@ -55,3 +55,24 @@ async def test_a_push_whose_answer_was_lost_stays_ours(desk: Desktop):
     desk.edits = (ADD,)
     await ended_at(desk, "push", "before", Unavailable)
     assert (await desk.run()).decision.reason == "Open"
+
+
+async def test_a_closed_one_does_not_hide_a_newer_one_whose_answer_was_lost(desk: Desktop):
+    await desk.run()
+    await desk.run(ended="withdrawn")
+    await ended_at(desk, "create", "after", ReplyLost)
+    await desk.run(ended="withdrawn")
+    assert (desk.status.number, desk.forge.open()) == (2, [])
+    before = desk.forge.calls.copy()
+    await desk.run(ended="withdrawn")
+    assert not {"find_open", "find_by_marker"} & set(desk.forge.calls - before)
+
+
+async def test_a_no_to_a_pull_request_that_was_never_recorded_is_heard(desk: Desktop):
+    await desk.run()
+    desk.forge.closed_by_person(1)
+    desk.edits = (ADD,)
+    await ended_at(desk, "create", "after")
+    desk.forge.closed_by_person(2)
+    assert (await desk.run()).decision.reason == "DeclinedByHuman"
+    assert list(desk.forge.pulls) == [1, 2]
