@@ -12,13 +12,11 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.ids import ObjectId
 
 PREFIX: Final = "gitops-ctl/"
-MOST_SUFFIX: Final = 9
-"""A subject whose first nine names are taken needs a person."""
 
 _READABLE: Final = 40
 _HASH: Final = 16
 _OTHERS: Final = re.compile(r"[^a-z0-9]+")
-_SUFFIX: Final = re.compile(r"-([2-9])")
+_SUFFIX: Final = re.compile(r"-([2-9]|[1-9][0-9]{1,8})")
 
 
 def branch_name(subject: ObjectId, *, purpose: str) -> str:

@@ -11,11 +11,11 @@ from typing import Final
 import structlog
 
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.errors import BlockedError, Conflict, Forbidden, NotFound, TerminalError
+from gitops_ctl.core.errors import Conflict, Forbidden, NotFound, TerminalError, Unavailable
 from gitops_ctl.documents.splice import SpliceRefused
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.asked import Asked, Outcome
-from gitops_ctl.forge.branchname import MOST_SUFFIX, number_of, with_suffix
+from gitops_ctl.forge.branchname import number_of, with_suffix
 from gitops_ctl.forge.content import edit_digest
 from gitops_ctl.forge.conversation import CLOSE_MARKER, OPEN_MARKER
 from gitops_ctl.forge.desk import Authorship, BaseView, Desk
@@ -31,6 +31,7 @@ from gitops_ctl.git.pushing import PushRefused
 
 LABELS: Final = ("gitops-ctl",)
 NOTE_MARKER: Final = "<!-- gitops-ctl:note -->"
+NAMES_PER_PASS: Final = 10
 VERIFY_READS: Final = 5
 VERIFY_S: Final = 1.0
 
@@ -133,8 +134,8 @@ class Carrier:
         """Look at one branch name after the other until one is ours or free."""
         first = self._asked.first_branch
         branch = (pull.head.branch if pull is not None else "") or self.remembered.branch or first
-        number = number_of(branch, first=first) or 1
-        while number <= MOST_SUFFIX:
+        start = number_of(branch, first=first) or 1
+        for number in range(start, start + NAMES_PER_PASS):
             branch = with_suffix(first, number)
             mine = pull if pull is not None and pull.head.branch == branch else None
             tip = await self._tip(branch, pull=mine, view=view)
@@ -144,9 +145,10 @@ class Carrier:
             log.debug("proposal looked at", branch=branch, action=decision.action.value, reason=decision.reason)
             if decision.action is not Action.NEXT_BRANCH:
                 return seen, decision
-            number += 1
-            pull = await self._open_one(with_suffix(first, number))
-        raise BlockedError(f"the names {first} to {with_suffix(first, MOST_SUFFIX)} are all taken")
+            pull = await self._open_one(with_suffix(first, number + 1))
+        # Branches are kept, so every operation of a subject leaves a name behind: the next pass goes on from here.
+        self.remembered = replace(self.remembered, phase="Pending", branch=branch)
+        raise Unavailable(f"the names {with_suffix(first, start)} to {branch} are all taken; later ones are tried next")
 
     async def _open_one(self, branch: str) -> PullRequest | None:
         return await self._lookup.open_one(branch) if self._lookup is not None else None

@@ -6,6 +6,7 @@ from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.documents.splice import Edit
 from gitops_ctl.forge.content import FileEdit
 from gitops_ctl.forge.marker import Marker, read_marker
+from gitops_ctl.forge.model import Remembered
 from tests.support.proposals import ADD, REPLACE, TEXT, VALUES, Crash, Desktop, no_point
 
 ON_TOP: FileEdit = (VALUES, Edit(0, "/kubeProxyReplacement", "replace", True, "strict"))
@@ -76,3 +77,16 @@ async def test_a_no_to_a_pull_request_that_was_never_recorded_is_heard(desk: Des
     desk.forge.closed_by_person(2)
     assert (await desk.run()).decision.reason == "DeclinedByHuman"
     assert list(desk.forge.pulls) == [1, 2]
+
+
+async def test_the_search_for_a_free_name_goes_on_in_the_next_pass_and_beyond_nine(desk: Desktop):
+    theirs = desk.remote.head("main")
+    for suffix in ("", *(f"-{number}" for number in range(2, 11))):
+        desk.remote.point(desk.branch + suffix, theirs)
+    with pytest.raises(Unavailable, match="are all taken"):
+        await desk.run()
+    await desk.run()
+    assert [pull.head.branch for pull in desk.forge.open()] == [f"{desk.branch}-11"]
+    desk.status = Remembered()
+    await desk.run()
+    assert (desk.status.number, len(desk.git.pushes)) == (1, 1)

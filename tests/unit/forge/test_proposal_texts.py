@@ -11,7 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.splice import Edit, Inner, SpliceRefused
-from gitops_ctl.forge.branchname import MOST_SUFFIX, PREFIX, branch_name, number_of, with_suffix
+from gitops_ctl.forge.branchname import PREFIX, branch_name, number_of, with_suffix
 from gitops_ctl.forge.content import edited, edits_of
 from gitops_ctl.forge.marker import (
     BEGIN,
@@ -69,8 +69,8 @@ def test_P14_every_text_gives_a_safe_name_and_always_the_same(kind: str, name: s
 
 def test_suffixes_are_counted_and_only_those_of_the_subject():
     first = branch_name(SUBJECT, purpose=PURPOSE)
-    assert [number_of(with_suffix(first, n), first=first) for n in (1, 2, MOST_SUFFIX)] == [1, 2, MOST_SUFFIX]
-    assert [number_of(name, first=first) for name in ("main", f"{first}-10", f"{first}x", f"{first}-1", "")] == [0] * 5
+    assert [number_of(with_suffix(first, n), first=first) for n in (1, 2, 9, 10, 123)] == [1, 2, 9, 10, 123]
+    assert [number_of(name, first=first) for name in ("main", f"{first}-02", f"{first}x", f"{first}-1", "")] == [0] * 5
 
 
 def test_a_marker_is_read_back_and_holds_no_two_hyphens():
