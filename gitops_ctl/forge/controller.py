@@ -43,7 +43,7 @@ from gitops_ctl.forge.asked import Asked, Outcome
 from gitops_ctl.forge.branchname import branch_name
 from gitops_ctl.forge.carrier import Carrier
 from gitops_ctl.forge.content import edits_of
-from gitops_ctl.forge.errors import TokenRejected
+from gitops_ctl.forge.errors import AnswerRefused, TokenRejected
 from gitops_ctl.forge.model import Action, Decision, Ended, Refresh, Remembered
 from gitops_ctl.forge.ports import Ports, authorship_of, desk_of
 from gitops_ctl.forge.summarise import NEEDS_A_PERSON, Found, durable, remembered_of, status_of
@@ -200,7 +200,7 @@ class ProposalController:
     ) -> AsyncIterator[Carrier]:
         forge = await self._forge(source, memory)
         async with await desk_of(self._ports, source, allow_file=self._allow_file) as desk:
-            yield Carrier(
+            carrier = Carrier(
                 asked,
                 desk=desk,
                 forge=forge,
@@ -209,6 +209,11 @@ class ProposalController:
                 record=lambda remembered: self._record(remembered, memory),
                 clock=self._ports.clock,
             )
+            try:
+                yield carrier
+            except AnswerRefused as error:
+                # No edit of the Proposal cures it, and the next answer may be whole: polling and finalizer must outlast it.
+                raise Unavailable(error.message, code=error.code, subject=error.subject, hint=error.hint) from error
 
     async def _moved_to(self, source: GitSource, proposal: Proposal, *, asked: Asked, memory: _Memory) -> Remembered:
         """What is remembered about the repository of `source`; a pull request in the one before it is closed first."""
