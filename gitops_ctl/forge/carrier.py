@@ -26,7 +26,7 @@ from gitops_ctl.forge.model import Action, Decision, Facts, Pull, Remembered, Ti
 from gitops_ctl.forge.neutral import PullRequest
 from gitops_ctl.forge.plan import decide
 from gitops_ctl.forge.project import base_missing, project_of, require_same
-from gitops_ctl.forge.text import Told, body_of, commit_message, diff_of, title_of
+from gitops_ctl.forge.text import TITLE_START, Told, body_of, commit_message, diff_of, title_of
 from gitops_ctl.git.pushing import PushRefused
 
 LABELS: Final = ("gitops-ctl",)
@@ -368,7 +368,11 @@ class Carrier:
             self._warning = "the marker in the pull request was edited: its text is not touched any more"
             return seen.pull
         body = self._body(seen.pull, marker, seen.view)
-        return seen.pull if same_body(seen.pull.body, body) else await self._forge.update(seen.pull, body=body)
+        if same_body(seen.pull.body, body):
+            return seen.pull
+        # A title that begins otherwise is a person's, and may be what marks a draft.
+        title = title_of(self._asked.told) if seen.pull.title.startswith(TITLE_START) else None
+        return await self._forge.update(seen.pull, title=title, body=body)
 
     async def _verified(self, pull: PullRequest, head: str) -> PullRequest:
         """The pull request once the forge shows the pushed head; after some reads as it is (rule 3)."""

@@ -24,6 +24,7 @@ from gitops_ctl.forge.content import Edited, FileEdit
 MAX_BODY: Final = 60_000
 """Characters: forges cut or refuse more."""
 
+TITLE_START: Final = "gitops-ctl: "
 MAX_TITLE: Final = 120
 MAX_DIFF: Final = 1200
 MAX_VALUE: Final = 200
@@ -94,7 +95,7 @@ def title_of(told: Told) -> str:
     """A title that no forge reads anything into."""
     first = told.why.strip().split("\n", 1)[0] or f"Change asked for by {told.subject.kind} {told.subject.name}"
     words = " ".join(_TITLE.sub(" ", _CONTROL.sub(" ", redact_text(first))).split())
-    return cut(f"gitops-ctl: {words}" if words else f"gitops-ctl: {told.purpose}", limit=MAX_TITLE)
+    return cut(TITLE_START + (words or told.purpose), limit=MAX_TITLE)
 
 
 def body_of(told: Told) -> str:

@@ -125,7 +125,7 @@ class FakeForge:
             if now.version != pr.version:
                 raise Conflict("the text was changed meanwhile")
             self.pulls[pr.number] = replace(
-                now, body=now.body if body is None else body, version=(now.version or 0) + 1
+                now, title=title or now.title, body=now.body if body is None else body, version=(now.version or 0) + 1
             )
             return self._shown(self._fresh(pr.number))
 

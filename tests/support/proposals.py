@@ -128,6 +128,7 @@ class Desktop:
     written: list[Remembered] = field(default_factory=list)
     lives: Iterable[int] = field(default_factory=itertools.count)
     clones: CloneCache | None = None
+    why: str = "site-1 waits"
 
     @classmethod
     def make(cls, folder: Path, *, key: SshKey, **more: Any) -> "Desktop":
@@ -140,7 +141,7 @@ class Desktop:
         return self.asked().first_branch
 
     def asked(self, **more: Any) -> Asked:
-        told = Told(SUBJECT, PURPOSE, "site-1 waits", self.edits, (), "", "", None)
+        told = Told(SUBJECT, PURPOSE, self.why, self.edits, (), "", "", None)
         return Asked(told, self.operation, **{**self.options, **more})
 
     def watch(self, point: Callable[[str, str], None]) -> None:

@@ -1,5 +1,7 @@
 """What earlier pull requests and pushes of a Proposal mean for its later ones."""
 
+from dataclasses import replace
+
 import pytest
 
 from gitops_ctl.core.errors import ReplyLost, Unavailable
@@ -90,3 +92,14 @@ async def test_the_search_for_a_free_name_goes_on_in_the_next_pass_and_beyond_ni
     desk.status = Remembered()
     await desk.run()
     assert (desk.status.number, len(desk.git.pushes)) == (1, 1)
+
+
+async def test_the_title_follows_the_change_unless_a_person_wrote_it(desk: Desktop):
+    await desk.run()
+    desk.edits, desk.why = (ADD,), "Cancel the rollout"
+    await desk.run()
+    assert desk.forge.pulls[1].title == "gitops-ctl: Cancel the rollout"
+    desk.forge.pulls[1] = replace(desk.forge.pulls[1], title="WIP: not before Monday")
+    desk.why = "Pause the rollout"
+    await desk.run()
+    assert desk.forge.pulls[1].title == "WIP: not before Monday"
