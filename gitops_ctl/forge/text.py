@@ -151,12 +151,12 @@ def by_hand(edits: Sequence[FileEdit]) -> str:
 
 
 def diff_of(edited: Edited) -> str:
-    """The unified diff, without a secret, for where no forge shows it."""
+    """The unified diff, without a secret, for where no forge shows it.  No context: a line alone does not tell that it is a secret."""
     lines: list[str] = []
     for path in sorted(edited.changed):
         sides = (edited.before[path], edited.files[path][1])
         old, new = (side.decode(errors="replace").splitlines() for side in sides)
-        lines += difflib.unified_diff(old, new, f"a/{path}", f"b/{path}", lineterm="", n=1)
+        lines += difflib.unified_diff(old, new, f"a/{path}", f"b/{path}", lineterm="", n=0)
     return cut("\n".join(redact_text(line) for line in lines), limit=MAX_DIFF)
 
 

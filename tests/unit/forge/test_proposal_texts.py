@@ -198,6 +198,12 @@ def test_P15_a_secret_is_shown_nowhere():
     assert "+a: 2" in diff_of(after)
 
 
+def test_P15_the_diff_shows_no_neighbouring_line():
+    text = b"env:\n- name: DB_PASSWORD\n  value: hunter2hunter2\na: 1\n"
+    diff = diff_of(edited(lambda _: (0o100644, text), (("a.yaml", Edit(0, "/a", "replace", 1, 2)),)))
+    assert diff.splitlines()[2:] == ["@@ -4 +4 @@", "-a: 1", "+a: 2"]
+
+
 def test_P15_long_texts_are_cut():
     edits = tuple((f"f{n}.yaml", Edit(0, "/k", "replace", "a" * 5000, "b" * 5000)) for n in range(64))
     texts = told(why="x" * 100_000, edits=edits, notes=("n" * 9000,) * 300)
