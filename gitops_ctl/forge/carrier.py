@@ -121,7 +121,10 @@ class Carrier:
         keep = tuple(filter(None, (self.remembered.head, self.remembered.base)))
         commit = await self._desk.fetch_base(keep=keep)
         try:
-            return await self._desk.view(commit, self._asked.edits)
+            view = await self._desk.view(commit, self._asked.edits)
+            waits = self.remembered.phase == "Open" and (pull is None or pull.state == "open")
+            if waits and self.remembered.base and not view.edited.changed:
+                await self._desk.require_removed(commit, self._asked.edits, since=self.remembered.base)
         except SpliceRefused as error:
             if self._asked.ended:
                 return None
@@ -129,6 +132,7 @@ class Carrier:
                 text = f"The change cannot be made on the present base any more: {error.message}. Make it by hand, or close this."
                 await self._forge.put_comment(pull, marker=NOTE_MARKER, text=text)
             raise
+        return view
 
     async def _choose(self, pull: PullRequest | None, view: BaseView | None) -> tuple[_Seen, Decision]:
         """Look at one branch name after the other until one is ours or free."""

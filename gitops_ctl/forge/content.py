@@ -5,6 +5,7 @@ does nothing, so the same function says whether the base has the change.
 """
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import TypeAlias, cast
 
@@ -13,7 +14,7 @@ from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
-from gitops_ctl.documents.splice import ABSENT, Edit, Inner, SpliceRefused, splice_with_notes
+from gitops_ctl.documents.splice import ABSENT, Edit, Inner, OpenText, SpliceRefused, means_the_same, splice_with_notes
 
 FileEdit: TypeAlias = tuple[str, Edit]
 Read: TypeAlias = Callable[[str], tuple[int, bytes] | None]
@@ -110,3 +111,27 @@ def edited(read: Read, edits: Sequence[FileEdit]) -> Edited:
         if done.text != before:
             originals[path] = before
     return Edited(files, frozenset(originals), originals, tuple(notes))
+
+
+def require_removed(edits: Sequence[FileEdit], *, then: Read, now: Read) -> None:
+    """Tell a key that is gone from one whose document has another index now: to the editor both are absent.
+
+    Other documents may hold the same key with the same value, so it is gone when fewer of them do than before.
+
+    Raises:
+        SpliceRefused: it is still there.
+    """
+    for path, edit in edits:
+        if edit.op == "remove" and 0 < _holders(then(path), edit) <= _holders(now(path), edit):
+            raise SpliceRefused("PathAbsent", f"{path}: {edit.pointer} stands in another document now")
+
+
+def _holders(file: tuple[int, bytes] | None, edit: Edit) -> int:
+    """How many documents of a file have what the edit removes."""
+    count = 0
+    with suppress(SpliceRefused):
+        text = OpenText(file[1] if file else b"")
+        for document in range(len(text.documents())):
+            with suppress(SpliceRefused):
+                count += means_the_same(text.value(document, edit.pointer, edit.inner), edit.before)
+    return count

@@ -11,6 +11,7 @@ from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 from types import TracebackType
 from typing import Protocol, Self
@@ -20,7 +21,7 @@ from pygit2.enums import FileMode
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
-from gitops_ctl.forge.content import Edited, FileEdit, edited
+from gitops_ctl.forge.content import Edited, FileEdit, edited, require_removed
 from gitops_ctl.forge.errors import BaseMissing
 from gitops_ctl.forge.model import Tip
 from gitops_ctl.git.fetching import Credentials
@@ -131,6 +132,15 @@ class Desk:
         except GitopsError:
             return False
 
+    async def require_removed(self, commit: str, edits: tuple[FileEdit, ...], *, since: str) -> None:
+        """That what the edits remove, and `commit` lacks at its place, has not just moved after the base `since`.
+
+        Raises:
+            SpliceRefused: see `content.require_removed`.
+        """
+        if any(edit.op == "remove" for _, edit in edits) and await self.reach(since):
+            await asyncio.to_thread(self._require_removed, commit, edits, since)
+
     async def reach(self, oldest: str, *later: str) -> bool:
         """Whether these commits of the base can be read; a copy that begins after them is deepened first."""
         if await asyncio.to_thread(self._contains, oldest, *later):
@@ -200,6 +210,11 @@ class Desk:
             tree = store.links(commit).tree
             done = edited(lambda path: read_file(store, tree, path), edits)
             return BaseView(commit, done, content_hash(done.files))
+
+    def _require_removed(self, commit: str, edits: tuple[FileEdit, ...], since: str) -> None:
+        with self._store() as store:
+            then, now = (partial(read_file, store, store.links(each).tree) for each in (since, commit))
+            require_removed(edits, then=then, now=now)
 
     def _contains(self, *commits: str) -> bool:
         with self._store() as store:

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.core.errors import ReplyLost, Unavailable
-from gitops_ctl.documents.splice import Edit
+from gitops_ctl.documents.splice import Edit, SpliceRefused
 from gitops_ctl.forge.content import FileEdit
 from gitops_ctl.forge.marker import Marker, read_marker
 from gitops_ctl.forge.model import Remembered
@@ -103,3 +103,25 @@ async def test_the_title_follows_the_change_unless_a_person_wrote_it(desk: Deskt
     desk.why = "Pause the rollout"
     await desk.run()
     assert desk.forge.pulls[1].title == "WIP: not before Monday"
+
+
+REMOVE: FileEdit = (VALUES, Edit(0, "/hubble/enabled", "remove", True))
+
+
+async def test_a_key_that_only_moved_to_another_document_is_not_removed(desk: Desktop):
+    desk.edits = (REMOVE,)
+    await desk.run()
+    desk.remote.commit({VALUES: f"a: 1\n---\n{TEXT}"})
+    with pytest.raises(SpliceRefused, match="another document"):
+        await desk.run()
+    desk.edits = ((VALUES, replace(REMOVE[1], document=1)),)
+    await desk.run()
+    assert [pull.number for pull in desk.forge.open()] == [1]
+
+
+async def test_a_key_is_removed_although_another_document_always_had_the_same(desk: Desktop):
+    desk.remote.commit({VALUES: f"{TEXT}---\n{TEXT}"})
+    desk.edits = (REMOVE,)
+    await desk.run()
+    desk.remote.commit({VALUES: f"a: 1\n---\n{TEXT}"})
+    assert (await desk.run()).decision.phase == "Merged"
