@@ -141,6 +141,8 @@ class ProposalController:
         if deleted and FINALIZER not in list_at(tree, "metadata", "finalizers"):
             return None
         ended = self._ended(proposal, tree, deleted=deleted)
+        if _is_over(proposal, tree) and not deleted and not self._is_taken_over(proposal, tree, ended):
+            return None
         turn = self._turn(NamespacedName(key.namespace, proposal.spec.source_ref.name))
         async with turn:
             if self._is_taken_over(proposal, tree, ended):
@@ -313,7 +315,6 @@ class ProposalController:
 
     def _asked(self, proposal: Proposal, tree: JsonObject, *, ended: Ended, source: GitSource) -> Asked:
         spec, proposer = proposal.spec, source.spec.proposer
-        requested = text_at(tree, "metadata", "annotations", ANNOTATION_REOPEN_AT)[:256]
         told = Told(
             subject=_subject(proposal),
             purpose=spec.reason,
@@ -328,7 +329,7 @@ class ProposalController:
             told=told,
             operation=spec.subject.uid or proposal.metadata.uid,
             ended=ended,
-            reopen=requested if requested != (proposal.status.last_handled_reopen_at or "") else "",
+            reopen=_unanswered(proposal, tree),
             refresh=Refresh(proposer.refresh) if proposer else Refresh.ON_CONFLICT,
         )
 
@@ -456,6 +457,21 @@ def _subject(proposal: Proposal) -> ObjectId:
     subject = proposal.spec.subject
     group = GroupVersionKind.of({"apiVersion": subject.api_version}).group
     return ObjectId(group, subject.kind, subject.namespace or "", subject.name)
+
+
+def _unanswered(proposal: Proposal, tree: JsonObject) -> str:
+    """A person's request to propose it again; empty when there is none, or it was answered."""
+    requested = text_at(tree, "metadata", "annotations", ANNOTATION_REOPEN_AT)[:256]
+    return requested if requested != (proposal.status.last_handled_reopen_at or "") else ""
+
+
+def _is_over(proposal: Proposal, tree: JsonObject) -> bool:
+    """Whether a whole pass has ended what is asked now.  Nobody takes a superseded one back, so it must not begin again by itself."""
+    status = object_at(tree, "status")
+    is_current = int_at(status, "observedGeneration") == int_at(tree, "metadata", "generation")
+    if not is_current or text_at(_ready(status), "status") != "True" or _unanswered(proposal, tree):
+        return False
+    return proposal.status.phase == "Superseded"
 
 
 def _age(tree: JsonObject) -> tuple[datetime, str]:

@@ -1,8 +1,9 @@
 """When a Proposal is looked at again, and when it is left alone."""
 
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.forge.errors import AnswerRefused
 from tests.support.proposal_room import Tenant
-from tests.support.proposals import no_point
+from tests.support.proposals import ADD, no_point
 from tests.support.sync_cluster import until
 from tests.unit.forge.test_proposal_controller import lab
 
@@ -24,3 +25,26 @@ async def test_an_unreadable_answer_is_asked_for_again_also_before_a_deletion(la
     await lab.admin.delete(lab.path("proposals", "site-1-cni"))
     await until(gone, what="the object goes")
     assert lab.forge.open() == []
+
+
+async def look_at(lab: Tenant, name: str = "site-1-cni") -> float | None:
+    """One pass while no other runs; the seconds until the next."""
+    room = lab.room
+    assert room is not None
+    await lab.stop()
+    return await room.controller.reconcile(NamespacedName(lab.namespace, name))
+
+
+async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: Tenant):
+    await lab.ask("a")
+    await lab.until_reason("Open", name="a")
+    await lab.ask("b", changes=(ADD,))
+    await lab.until_reason("Open", name="b")
+    await lab.until_reason("Superseded", name="a")
+    await lab.ask("b", changes=())
+    await lab.until_reason("Superseded", name="b")
+    await look_at(lab, "a")
+    assert lab.forge.open() == []
+    await lab.start()
+    await lab.annotate("a", reopen_at="1")
+    await lab.until_reason("Open", name="a")
