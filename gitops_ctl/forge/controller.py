@@ -141,7 +141,7 @@ class ProposalController:
         if deleted and FINALIZER not in list_at(tree, "metadata", "finalizers"):
             return None
         ended = self._ended(proposal, tree, deleted=deleted)
-        if _is_over(proposal, tree) and not deleted and not self._is_taken_over(proposal, tree, ended):
+        if not deleted and self._is_over(proposal, tree) and not self._is_taken_over(proposal, tree, ended):
             return None
         turn = self._turn(NamespacedName(key.namespace, proposal.spec.source_ref.name))
         async with turn:
@@ -288,6 +288,18 @@ class ProposalController:
         tree = self._source(NamespacedName(namespace, name))
         url = text_at(tree, "spec", "url") if tree is not None else ""
         return repository_key(url) if url else name
+
+    def _is_over(self, proposal: Proposal, tree: JsonObject) -> bool:
+        """Whether a whole pass has ended what is asked now.  Nobody takes a superseded one back, so it must not begin again by itself."""
+        status = object_at(tree, "status")
+        is_current = int_at(status, "observedGeneration") == int_at(tree, "metadata", "generation")
+        if not is_current or text_at(_ready(status), "status") != "True" or _unanswered(proposal, tree):
+            return False
+        # A merged one that still has changes is watched, lest somebody reverts it; another repository is noted in its status.
+        if proposal.status.phase == "Merged" and not proposal.spec.changes:
+            here = self._repository(proposal.metadata.namespace, proposal.spec.source_ref.name)
+            return proposal.status.repository == here
+        return proposal.status.phase == "Superseded"
 
     def _is_taken_over(self, proposal: Proposal, tree: JsonObject, ended: Ended) -> bool:
         """Whether a younger one goes on with the same branch: then this one touches nothing."""
@@ -463,15 +475,6 @@ def _unanswered(proposal: Proposal, tree: JsonObject) -> str:
     """A person's request to propose it again; empty when there is none, or it was answered."""
     requested = text_at(tree, "metadata", "annotations", ANNOTATION_REOPEN_AT)[:256]
     return requested if requested != (proposal.status.last_handled_reopen_at or "") else ""
-
-
-def _is_over(proposal: Proposal, tree: JsonObject) -> bool:
-    """Whether a whole pass has ended what is asked now.  Nobody takes a superseded one back, so it must not begin again by itself."""
-    status = object_at(tree, "status")
-    is_current = int_at(status, "observedGeneration") == int_at(tree, "metadata", "generation")
-    if not is_current or text_at(_ready(status), "status") != "True" or _unanswered(proposal, tree):
-        return False
-    return proposal.status.phase == "Superseded"
 
 
 def _age(tree: JsonObject) -> tuple[datetime, str]:

@@ -48,3 +48,19 @@ async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: 
     await lab.start()
     await lab.annotate("a", reopen_at="1")
     await lab.until_reason("Open", name="a")
+
+
+async def test_a_merged_one_is_watched_only_while_it_has_changes(lab: Tenant):
+    async def withdrawn() -> bool:
+        return bool((await lab.get())["status"]["observedGeneration"] == 2)
+
+    await lab.ask()
+    await lab.until_reason("Open")
+    lab.forge.merged_by_person(1)
+    lab.wake()
+    await lab.until_reason("Merged")
+    assert await look_at(lab) is not None
+    await lab.start()
+    await lab.ask(changes=())
+    await until(withdrawn)
+    assert await look_at(lab) is None
