@@ -2,6 +2,7 @@
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path
 from typing import Final
 
@@ -26,6 +27,10 @@ MOST_BYTES: Final = 500 * 2**20
 LONGEST_S: Final = 120.0
 """Of one fetch, where the source allows more (forges.md, section 14)."""
 
+MOST_ADAPTERS: Final = 128
+ADAPTER_S: Final = 600.0
+"""How long an adapter is used at most: an account can be renamed, and our comments are found by its name."""
+
 Adapter = Callable[[GitSource, str, bytes | None], ForgeAdapter | None]
 
 
@@ -44,21 +49,18 @@ class Ports:
 
 
 def adapter_of(http: HttpClient, clock: Clock) -> Adapter:
-    """Adapters as the sources name them; None for plain Git."""
+    """Adapters as the sources name them; None for plain Git.  They are kept, since each must ask for dialect and account first."""
+
+    @lru_cache(maxsize=MOST_ADAPTERS)
+    def kept(place: tuple[str, str, str], token: str, ca: bytes | None, _period: float) -> ForgeAdapter:
+        provider, base_url, project = place
+        return forge_adapter(provider, base_url=base_url, project=project, token=token, http=http, clock=clock, ca=ca)
 
     def make(source: GitSource, token: str, ca: bytes | None) -> ForgeAdapter | None:
         forge = source.spec.forge
         if forge is None or forge.provider == "plain":
             return None
-        return forge_adapter(
-            forge.provider,
-            base_url=forge.base_url,
-            project=forge.project,
-            token=token,
-            http=http,
-            clock=clock,
-            ca=ca,
-        )
+        return kept((forge.provider, forge.base_url, forge.project), token, ca, clock.boot_s() // ADAPTER_S)
 
     return make
 

@@ -2,15 +2,20 @@
 
 import json
 from collections.abc import Mapping
+from datetime import timedelta
 from typing import Any
 
 import pytest
 
+from gitops_ctl.api.gitops import parse_git_source
+from gitops_ctl.api.names import API_VERSION
 from gitops_ctl.core.http import USUAL_TERMS, HttpAnswer, Terms
+from gitops_ctl.forge import ports
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.adapters import forge_adapter
 from gitops_ctl.forge.errors import AlreadyExists, Conflict
 from tests.support.kube_clock import JumpingClock
+from tests.support.proposals import ManualClock
 
 BASE = "https://git.example.net"
 REPO = "/api/v1/repos/net/fabric"
@@ -122,3 +127,16 @@ async def test_a_deleted_fork_has_no_repository_and_is_none_of_ours():
     adapter = adapter_of(recorded)
     assert await adapter.find_open(HEAD, base="main") is None
     assert [(pr.head.repository, pr.is_fork) for pr in await adapter.list_open("main")] == [("", True)]
+
+
+def test_passes_share_an_adapter_until_the_token_changes_or_it_is_old():
+    clock = ManualClock()
+    make = ports.adapter_of(Recorded("1.26.0", own_version=False), clock)
+    forge = {"provider": "gitea", "baseURL": BASE, "project": "net/fabric"}
+    spec = {"url": f"{BASE}/net/fabric.git", "ref": {"branch": "main"}, "forge": forge}
+    source = parse_git_source({"apiVersion": API_VERSION, "kind": "GitSource", "metadata": {"name": "a"}, "spec": spec})
+    first = make(source, "t", None)
+    assert make(source, "t", None) is first
+    assert make(source, "other", None) is not first
+    clock.now += timedelta(hours=1)
+    assert make(source, "t", None) is not first
