@@ -50,8 +50,8 @@ rules:
   # Who steers a switch that runs: resume, cancel, break its lock.
   - {kinds: [TalosCluster.ichor.maesh.dev], verbs: [control], roles: [platform]}
   # Software rollouts: the network asks and steers, somebody else approves the exact hash; what a device is, is the platform's to say.
-  - {paths: ["clusters/campus/rollouts/**"], verbs: [plan, control, edit, delete], roles: [network]}
-  - {paths: ["clusters/campus/rollouts/**"], verbs: [approve, activate, control], roles: [approver]}
+  - {paths: ["clusters/campus/rollouts/**"], verbs: [plan, control], roles: [network]}
+  - {paths: ["clusters/campus/rollouts/**"], verbs: [approve, activate], roles: [approver]}
   # A recovery takes two persons besides the author of the plan; the one who agrees first needs the right to a Consent, above.
   - {paths: ["clusters/campus/rollouts/**"], verbs: [recover], roles: [network, approver, policy-admin], threshold: 2}
   - {paths: ["clusters/campus/inventory/**"], verbs: [topology], roles: [platform]}
