@@ -241,7 +241,7 @@ class _Comparing:
         others = await self.others()
         recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
         own = await self._question.listing.document_of(self._question.sync, discovery=self._discovery)
-        terms = terms_of(self._question.sync, own, entries=self._question.entries)
+        terms = terms_of(self._question.sync, own, is_from_git=self._question.listing.is_from_git(self._question.sync))
         facts = PruneFacts(
             self._question.listing.owner_of(self._question.sync),
             lambda entry: seen[entry.id],

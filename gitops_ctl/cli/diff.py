@@ -138,7 +138,7 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
         answer = await compare(question)
         declared = [await _as_declared(question, one, trees=trees) for one in syncs]
         if declared != syncs:
-            own = await listing.applied_document_of(sync, discovery=await question.cluster.mapper.all())
+            own = await listing.awaited_document_of(sync, discovery=await question.cluster.mapper.all())
             waits = outdated(sync, own)
             sync, listing = _chosen(declared, wish), listing_of(syncs=lambda: declared)
             then = await compare(replace(question, sync=sync, listing=listing))

@@ -4,7 +4,7 @@ The two differ from the commit that changes the document until that is applied, 
 what the other would keep.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
@@ -16,10 +16,13 @@ from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import object_at
-from gitops_ctl.sync.model import Desired, DesiredState, Entry, Mode
+from gitops_ctl.sync.model import Desired, DesiredState, Mode
 from gitops_ctl.sync.prune import PruneSpec
 
 _KIND: Final = GroupKind(GROUP, "Sync")
+_UNSEEN: Final = (
+    "the document of the Sync is gone, moved or unreadable: bring it back, or end the Sync with kubectl delete"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,20 +79,22 @@ def other_places(live: Sync, declared: Sync) -> list[str]:
 def outdated(live: Sync, document: Desired | None) -> str:
     """The member of the spec that has to follow the document before anything else is applied; empty when there is none.
 
-    Only what the document sets: no apply of it changes a member that is somebody else's.
+    Only what the document sets: no apply of it changes a member that is somebody else's.  Never the account: the
+    new one may get its rights from the same commit.
     """
     if document is None or (declared := declared_sync(document)) is None:
         return ""
     found = other_places(live, declared)
-    if live.spec.service_account_name != declared.spec.service_account_name:
-        found.append("serviceAccountName")
     if declared.spec.suspend and not live.spec.suspend:
         found.append("suspend")
     return next((f"spec.{name}" for name in found if object_at(document.tree, "spec").get(name) is not None), "")
 
 
-def terms_of(live: Sync, document: Desired | None, *, entries: Mapping[ObjectId, Entry]) -> Terms:
-    """The stricter of the limits of the Sync and of its document, and the consent, which only the document can give."""
+def terms_of(live: Sync, document: Desired | None, *, is_from_git: bool) -> Terms:
+    """The stricter of the limits of the Sync and of its document, and the consent, which only the document can give.
+
+    `is_from_git`: a Sync of its own source has applied it, so there should be a document.
+    """
     declared = declared_sync(document)
     both = [one.spec.prune for one in (live, declared or live)]
     spec = PruneSpec(
@@ -100,7 +105,7 @@ def terms_of(live: Sync, document: Desired | None, *, entries: Mapping[ObjectId,
         replace(spec, consent=consent.value) if consent else spec,
         consent.commit if consent else "",
         max(to_seconds(one.delay or "0s") for one in both),
-        _withheld(live, declared) if declared else "" if document else _out_of_sight(live, entries),
+        _UNSEEN if is_from_git and document is None else _withheld(live, declared) if declared else "",
     )
 
 
@@ -110,14 +115,16 @@ def _withheld(live: Sync, declared: Sync) -> str:
     return "" if declared.spec.prune.enabled else "the document of the Sync does not set spec.prune.enabled"
 
 
-def _out_of_sight(live: Sync, entries: Mapping[ObjectId, Entry]) -> str:
-    """A Sync that applied itself and reads another folder now cannot tell whether Git wants that."""
-    entry, folder = entries.get(identity_of(live)), live.spec.path.strip("/")
-    if (
-        entry is None
-        or live.spec.kube_config_secret_ref is not None
-        or not folder
-        or entry.file.startswith(f"{folder}/")
-    ):
-        return ""
-    return f"the document of the Sync, {entry.file}, is not below spec.path any more"
+def deletes_its_objects(live: Sync, document: Desired | None) -> bool:
+    """Whether the end of a Sync is that of its objects: where Git still declares it, Git has to say so too."""
+    return all(one.spec.deletion_policy == "Delete" for one in (live, declared_sync(document) or live))
+
+
+def with_needs(item: ObjectId, *, state: DesiredState) -> set[ObjectId]:
+    """An object, and all that it waits for in its unit."""
+    found, unread = set[ObjectId](), [item]
+    while unread:
+        if (one := unread.pop()) not in found:
+            found.add(one)
+            unread += state.objects[one].depends_on if one in state.objects else ()
+    return found

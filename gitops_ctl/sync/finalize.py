@@ -12,8 +12,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.sync.declared import terms_of
-from gitops_ctl.sync.model import DesiredState
+from gitops_ctl.sync.declared import deletes_its_objects, terms_of
+from gitops_ctl.sync.model import Desired, DesiredState
 from gitops_ctl.sync.order import HOLDERS
 from gitops_ctl.sync.prune import IN_DOUBT, said_anew
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
@@ -56,7 +56,10 @@ async def _round(world: World, sync: Sync, memory: Memory, *, tree: JsonObject) 
     cluster = await world.clusters.of(sync)
     await cluster.need(memory.key, {entry.gvk for entry in memory.entries.values()})
     remover = Remover(cluster, account_of(sync), world.require)
-    if sync.spec.deletion_policy == "Orphan":
+    own = None
+    if sync.spec.deletion_policy == "Delete":
+        own = await world.listing.document_of(sync, discovery=await cluster.mapper.all())
+    if not deletes_its_objects(sync, own):
         result = await remover.release(memory.entries.values(), owner=world.listing.owner_of(sync))
         if result.failed and await _is_closing(memory):
             # The rights to take marks off went with the namespace and cannot come back.  A mark without its Sync binds nobody.
@@ -64,7 +67,7 @@ async def _round(world: World, sync: Sync, memory: Memory, *, tree: JsonObject) 
         await _keep_only(memory, set(result.failed), world)
         pruned = Pruned(failed=result.failed)
     else:
-        pruned = await _remove(world, sync, memory, remover=remover)
+        pruned = await _remove(world, sync, memory, remover=remover, own=own)
         if doubted := [item for item in pruned.dropped if pruned.kept.get(item) == IN_DOUBT]:
             _tell_left(world, tree, doubted, why="a document that cannot be read or applied may stand for them")
         await _keep_only(memory, set(memory.entries) - set(pruned.dropped), world)
@@ -125,15 +128,14 @@ async def _keep_only(memory: Memory, kept: set[ObjectId], world: World) -> None:
     memory.record = await memory.store.save_while_there(record, wanted)
 
 
-async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover) -> Pruned:
+async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover, own: Desired | None) -> Pruned:
     cluster = remover.cluster
     discovery = await cluster.mapper.all()
     others = await world.listing.listed_by_others(sync, discovery=discovery)
     state = await world.listing.newest_state(sync, discovery=discovery) or DesiredState({})
     # What its own folder still declares has not moved, whatever is broken elsewhere.
     unlisted = [entry for item, entry in memory.entries.items() if item not in state.lists]
-    own = await world.listing.document_of(sync, discovery=discovery)
-    terms = terms_of(sync, own, entries=memory.entries)
+    terms = terms_of(sync, own, is_from_git=world.listing.is_from_git(sync))
     removal = Removal(
         owner=world.listing.owner_of(sync),
         remover=remover,

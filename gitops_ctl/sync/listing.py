@@ -20,6 +20,7 @@ from gitops_ctl.documents.setrules import judge_set, without_echoes
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.clusters import kubeconfig_of
 from gitops_ctl.sync.declared import declared_syncs, identity_of, other_places
+from gitops_ctl.sync.depends import cycle_of
 from gitops_ctl.sync.desired import Elsewhere, UnitSpec, desired_state
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, OwnerId
 from gitops_ctl.sync.order import HOLDERS
@@ -246,12 +247,37 @@ class Listing:
         """The document of a Sync itself in the newest revision of its source, wherever a unit of that source lists it."""
         return await self._document_in(self._of_source(sync), identity_of(sync), discovery)
 
-    async def applied_document_of(self, sync: Sync, *, discovery: Discovery) -> Desired | None:
-        """The same in the Sync itself and in the one that applies it, so that no pass waits until all others are read."""
-        item = identity_of(sync)
-        owner = OwnerId.of_mark(sync.metadata.annotations.get(ANNOTATION_OWNER_ID, ""), identity=item)
-        parents = [one for one in self._of_source(sync) if self.owner_of(one) == owner] if owner else []
-        return await self._document_in([sync, *parents], item, discovery)
+    async def awaited_document_of(self, sync: Sync, *, discovery: Discovery) -> Desired | None:
+        """The same, where it is sure to be applied: by the Sync itself, or by the one that has applied it before.
+
+        Only these two are read, so that no pass waits for all others.
+        """
+        owner = self._applier_of(sync)
+        appliers = [sync, *(one for one in self._of_source(sync) if owner and self.owner_of(one) == owner)]
+        sure = [
+            one
+            for one in appliers
+            if not one.spec.suspend and one.spec.drift == "Correct" and not self._waits_for(one, sync)
+        ]
+        return await self._document_in(sure, identity_of(sync), discovery)
+
+    def is_from_git(self, sync: Sync) -> bool:
+        """Whether a Sync of its own source, or it itself, has applied it."""
+        owner = self._applier_of(sync)
+        return owner is not None and replace(owner, sync=sync.metadata.name) == self.owner_of(sync)
+
+    def _applier_of(self, sync: Sync) -> OwnerId | None:
+        return OwnerId.of_mark(sync.metadata.annotations.get(ANNOTATION_OWNER_ID, ""), identity=identity_of(sync))
+
+    def _waits_for(self, parent: Sync, child: Sync) -> bool:
+        """Whether the child, by waiting for its parent, would close a cycle of `dependsOn`."""
+        if not parent.spec.depends_on or parent is child:
+            return False
+        beside = [one for one in list(self._syncs()) if one.metadata.namespace == child.metadata.namespace]
+        edges = {one.metadata.name: one.spec.depends_on for one in beside} | {
+            child.metadata.name: (parent.metadata.name,)
+        }
+        return bool(cycle_of(child.metadata.name, edges=lambda name: edges.get(name, ())))
 
     async def _document_in(self, syncs: Iterable[Sync], item: ObjectId, discovery: Discovery) -> Desired | None:
         """What goes to another cluster is another object."""

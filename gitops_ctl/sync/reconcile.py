@@ -17,7 +17,7 @@ from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.apply import Target
 from gitops_ctl.sync.cluster import NOTE_S, LiveCluster
 from gitops_ctl.sync.converge import REPAIRS, Pass, converge, kinds_of
-from gitops_ctl.sync.declared import identity_of, outdated, terms_of
+from gitops_ctl.sync.declared import identity_of, outdated, terms_of, with_needs
 from gitops_ctl.sync.drift import cooled, due_s
 from gitops_ctl.sync.driftreport import describe, name_opponents
 from gitops_ctl.sync.earlier import Earlier
@@ -212,7 +212,7 @@ async def work(world: World, found: Found) -> tuple[Outcome, float]:
     dirty, found.memory.dirty = found.memory.dirty, set()
     try:
         job = await _begin(world, found)
-        own = await world.listing.applied_document_of(found.sync, discovery=job.discovery)
+        own = await world.listing.awaited_document_of(found.sync, discovery=job.discovery)
         if member := outdated(found.sync, own):
             return await _follow_document(job, member), job.again_s
         planned = await _plan(job)
@@ -232,13 +232,14 @@ async def work(world: World, found: Found) -> tuple[Outcome, float]:
 
 
 async def _follow_document(job: _Work, member: str) -> Outcome:
-    """Apply nothing but the Sync's own document, where that is in its folder; the changed Sync begins the next pass."""
+    """Apply nothing but the Sync's own document with what that waits for, where it is in its folder; the changed Sync begins the next pass."""
     item, commit, run = identity_of(job.found.sync), job.found.revision.commit, job.new_pass()
     job.memory.done = ()
     job.sooner(10.0)
     planned = await _plan(job)
-    run.held.update({one.id: one for one in planned.held if one.id == item})
-    await converge(run, [action for action in planned.applies if action.id == item])
+    due = with_needs(item, state=job.state)
+    run.held.update({one.id: one for one in planned.held if one.id in due})
+    await converge(run, [action for action in planned.applies if action.id in due])
     text = f"its document at {commit} has another {member}: nothing else is applied until that document is"
     requested = request_of(job.found.tree) if job.found.forced else ""
     if held := run.held.get(item):
@@ -378,7 +379,7 @@ async def _prune(job: _Work, run: Pass) -> Pruned:
     memory.unlisted_s = {entry.id: memory.unlisted_s.get(entry.id, job.now_s) for entry in found}
     if found and not run.interrupted:
         own = await job.world.listing.document_of(sync, discovery=job.discovery)
-        terms = terms_of(sync, own, entries=run.entries)
+        terms = terms_of(sync, own, is_from_git=job.world.listing.is_from_git(sync))
         recorded = await job.world.listing.recorded_by_others(sync, going=found)
         removal = Removal(
             owner=job.world.listing.owner_of(sync),

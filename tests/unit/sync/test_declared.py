@@ -11,7 +11,7 @@ import pytest
 
 from gitops_ctl.api.names import API_VERSION
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync_cluster import SOURCE, Bench, document, fake_bench, until
+from tests.support.sync_cluster import RIGHTS, SOURCE, Bench, document, fake_bench, until
 
 pytestmark = pytest.mark.simulation
 
@@ -121,6 +121,75 @@ async def test_promise_02_an_edit_of_a_sync_with_kubectl_deletes_nothing(site: B
     await site.request(name=name)
     assert all([await uid(site, one) for one in ("a1", "a2", "b1", "b2")])
     assert "document" in (await site.condition(name))["message"]
+
+
+@pytest.mark.parametrize("slip", ["  intervall: 5m\n", "  x: [\n"])
+async def test_a_sync_whose_document_cannot_be_read_prunes_nothing(site: Bench, slip: str) -> None:
+    await both_from_git(site)
+    site.push({file: text + slip for file, text in sync("b", prune={"enabled": False}).items()}, delete=["b/b1.yaml"])
+    await settled(site, "b")
+    assert await uid(site, "b1")
+
+
+async def test_a_sync_whose_document_moves_out_of_its_folder_does_not_prune_itself(site: Bench) -> None:
+    await both_from_git(site)
+    moved = {"z/sync-a.yaml": sync("a", path="z")["a/sync-a.yaml"], **maps(site, "z/a1")}
+    site.push(moved, delete=["a/sync-a.yaml", "a/a1.yaml"])
+    await settled(site, "a")
+    assert await uid(site, "a1")
+    assert "gone, moved or unreadable" in (await site.condition("a"))["message"]
+
+
+async def test_promise_02_a_deletion_policy_set_with_kubectl_deletes_nothing(site: Bench) -> None:
+    await both_from_git(site)
+    site.push(sync("b", prune={"allowEmpty": True}))
+    await settled(site, "a", "b")
+    for name, spec in (("a", {"suspend": True}), ("b", {"deletionPolicy": "Delete"})):
+        await site.admin.patch_merge(site.sync_path(name), {"spec": spec}, manager="kubectl-patch")
+        await site.request(name=name)
+    await site.admin.delete(site.sync_path("b"))
+
+    async def is_gone() -> bool:
+        return await site.admin.find(site.sync_path("b")) is None
+
+    await until(is_gone, what="the Sync is gone")
+    assert await uid(site, "b1")
+
+
+async def test_a_new_account_gets_its_rights_from_the_commit_that_names_it(site: Bench) -> None:
+    await both_from_git(site)
+    subjects = [{"kind": "ServiceAccount", "name": "next", "namespace": "lab"}]
+    binding = document({**RIGHTS, "metadata": {"name": "next"}, "subjects": subjects})
+    site.push({**sync("a", serviceAccountName="next"), "a/binding.yaml": binding})
+    assert (await site.until_ready("a"))["counts"]["applied"] == 5
+
+
+async def test_a_document_that_goes_first_takes_along_what_it_waits_for(site: Bench) -> None:
+    await both_from_git(site)
+    noted = "metadata:\n  annotations: {gitops-ctl.dev/depends-on: ConfigMap/lab/a3}\n"
+    own = {file: text.replace("metadata:\n", noted) for file, text in sync("a", targetNamespace="lab").items()}
+    site.push({**own, **maps(site, "a/a3")})
+    assert (await site.until_ready("a"))["counts"]["applied"] == 5
+
+
+async def test_no_sync_waits_for_one_that_depends_on_it(site: Bench) -> None:
+    await both_from_git(site)
+    site.push(sync("a", dependsOn=["b"]))
+    await settled(site, "a", "b")
+    site.push(sync("b", targetNamespace="lab"))
+    await settled(site, "a", "b")
+    stored: Any = await site.admin.get(site.sync_path("b"))
+    assert stored["spec"]["targetNamespace"] == "lab"
+
+
+async def test_no_sync_waits_for_one_that_only_reports_drift(site: Bench) -> None:
+    await both_from_git(site)
+    site.push({**sync("a", drift="Report"), **sync("b", targetNamespace="lab")})
+    await settled(site, "a", "b")
+    await site.admin.patch_merge(site.sync_path("b"), {"spec": {"targetNamespace": "other"}}, manager="kubectl-patch")
+    site.push(maps(site, "b/b1", value="2"))
+    await settled(site, "b")
+    assert (await site.get("configmaps", "b1"))["data"] == {"key": "2"}
 
 
 async def test_a_sync_whose_document_cannot_be_applied_says_why_it_waits(site: Bench) -> None:
