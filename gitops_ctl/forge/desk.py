@@ -98,8 +98,10 @@ class Desk:
         """
         try:
             tip = (await self._git.fetch(replace(self._request, shallow_only=True))).tip
-        except NotFound as error:
-            if error.code is not ErrorCode.REF_NOT_FOUND:
+        except GitopsError as error:
+            if error.code is ErrorCode.REPOSITORY_DAMAGED:
+                self._clones.discard(self._request.repository)
+            if not isinstance(error, NotFound) or error.code is not ErrorCode.REF_NOT_FOUND:
                 raise
             what = f"the branch {self.base_branch} is not there: it was renamed or deleted"
             raise BaseMissing(what, subject=self._request.url.display) from error

@@ -13,7 +13,7 @@ import pygit2
 
 from gitops_ctl.git.entries import DIRECTORY, GITLINK
 from gitops_ctl.git.history import reachable
-from gitops_ctl.git.layout import KEPT, pack_files, prepare_repository, read_ref
+from gitops_ctl.git.layout import KEPT, list_packs, pack_files, prepare_repository, read_ref
 from gitops_ctl.git.store import EMPTY_TREE, ObjectStore
 
 FEW_PACKS: Final = 50
@@ -53,6 +53,7 @@ def collect_garbage(path: Path, *, keep: tuple[str, ...], into: Path) -> None:
         for object_id in _closure(store, tips):
             builder.add(pygit2.Oid(hex=object_id))
         builder.write(into / "objects" / "pack")
+    list_packs(into)
     with ObjectStore.open(into) as copy:
         edges = (path / "shallow").read_text().split() if (path / "shallow").exists() else ()
         if shallow := "".join(f"{commit}\n" for commit in edges if copy.contains(commit)):

@@ -5,6 +5,8 @@ Rules (gitops.md, section 2.1; faults G05, G10 and G17):
     is: that comes from the server, each time.
   * Who writes holds the lock file; it is released by the kernel when the writer dies.
   * What a killed writer left behind is removed by the next one, before anything else.
+  * A copy lists its packs.  The server never sends again what the refs say we have, so a lost pack is damage, and only the list
+    tells it from history that the server does not have.
 """
 
 import errno
@@ -27,6 +29,7 @@ from gitops_ctl.git.store import ObjectStore
 
 LOCK_FILE: Final = "in-use"
 UNFINISHED_FILE: Final = "unfinished"
+PACKS_FILE: Final = "packs"
 INCOMING: Final = "refs/incoming/tip"
 KEPT: Final = "refs/kept/"
 REDIRECTS: Final = "http.followRedirects"
@@ -80,7 +83,9 @@ def _damaged(path: Path) -> TransientError:
 
 
 def _is_torn(path: Path) -> bool:
-    """Whether a file has lost its end, as after a power cut.  libgit2 passes over such packs and refs, and never fetches them again."""
+    """Whether a file is lost or has lost its end, as after a power cut.  libgit2 passes over such packs and refs, and never fetches them again."""
+    if has_lost_a_pack(path):
+        return True
     texts = (path / "HEAD", *path.glob(f"{KEPT}*"))
     if any(file.suffix != ".lock" and _tail(file, 1) != b"\n" for file in texts):
         return True
@@ -91,6 +96,27 @@ def _is_torn(path: Path) -> bool:
         if (index := pack.with_suffix(".idx")).exists()
     )
     return any(not any(own) or own != indexed for own, indexed in sums)
+
+
+def has_lost_a_pack(path: Path) -> bool:
+    """Whether a pack that the copy once had is gone, or its index."""
+    folder = path / "objects" / "pack"
+    return not all((folder / f"{name}{suffix}").exists() for name in _listed(path) for suffix in (".pack", ".idx"))
+
+
+def list_packs(path: Path) -> None:
+    """Add the packs that are there now to the list, in one step; the caller is the only writer."""
+    names = _listed(path) | {pack.stem for pack in pack_files(path) if pack.with_suffix(".idx").exists()}
+    fresh = path / f"{PACKS_FILE}.lock"
+    fresh.write_text("".join(f"{name}\n" for name in sorted(names)))
+    fresh.replace(path / PACKS_FILE)
+
+
+def _listed(path: Path) -> set[str]:
+    try:
+        return set((path / PACKS_FILE).read_text(errors="replace").split())
+    except OSError:
+        return set()
 
 
 def _tail(file: Path, length: int) -> bytes:
@@ -112,6 +138,7 @@ def unfinished(path: Path) -> Iterator[None]:
     """Marks the repository as being written; the mark stays when the writer dies or fails."""
     (path / UNFINISHED_FILE).touch()
     yield
+    list_packs(path)
     (path / UNFINISHED_FILE).unlink(missing_ok=True)
 
 

@@ -38,7 +38,7 @@ from gitops_ctl.source.copies import needed_by, ref_of, tenant_of
 from gitops_ctl.source.durable import acceptance_of, facts_of, first_seen_of, observed_of, silent_s_of
 from gitops_ctl.source.events import tell_changes
 from gitops_ctl.source.forge_reviews import ReaderOf
-from gitops_ctl.source.judging import Judged, SourceCaches, holds, judge
+from gitops_ctl.source.judging import Judged, SourceCaches, holds, is_intact, judge
 from gitops_ctl.source.memory import SLOW_S, Memory, Outdated, Work, has_slot
 from gitops_ctl.source.model import Facts
 from gitops_ctl.source.plan import PENDING_RETRY_S, next_poll_s, old_tip, retry_s, reviews_retry_s, stale_after_s
@@ -317,8 +317,8 @@ class SourceController:
     async def _poll(self, work: Work, facts: Facts) -> _Pass:
         memory, git = work.memory, self._ports.git
         request = await self._fetch_request(work)
-        # The cache folder may be deleted at any time.
-        if memory.judged and not await asyncio.to_thread(holds, request.repository, *memory.rests_on):
+        # The cache folder, or a part of it, may be deleted at any time.
+        if memory.judged and not await asyncio.to_thread(is_intact, request.repository, *memory.rests_on):
             memory.judged = ()
         # A push was announced: the fetch asks for the ref as well, and a process less is started.
         if not memory.hinted:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from gitops_ctl.documents.index import DocumentCache, load_set
+from gitops_ctl.git.layout import has_lost_a_pack
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import TreeLimits
 from gitops_ctl.trust.chain import RangeRequest, RangeVerdict, VerdictCache, judge_range
@@ -46,6 +47,11 @@ def holds(path: Path, *commits: str) -> bool:
         return False
     with ObjectStore.open(path) as store:
         return all(store.contains(commit) for commit in commits)
+
+
+def is_intact(path: Path, *commits: str) -> bool:
+    """Whether it `holds` the commits, and has lost nothing that their files or their history may be in."""
+    return not has_lost_a_pack(path) and holds(path, *commits)
 
 
 def judge(path: Path, *, request: RangeRequest, caches: SourceCaches, limits: TreeLimits) -> Judged:

@@ -11,6 +11,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.forge.desk import Desk
 from gitops_ctl.git import fetch_child
 from gitops_ctl.git.collect import FEW_PACKS, collect_garbage
 from gitops_ctl.git.fetching import FetchRequest, Ref
@@ -19,6 +20,7 @@ from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import walk_tree
 from gitops_ctl.git.url import parse_url
+from tests.support.proposals import LocalGit
 
 
 class InProcess:
@@ -215,6 +217,26 @@ def test_G17_a_copy_with_a_file_that_a_power_cut_emptied_is_fetched_anew(torn, r
     fetch(request_for())
     with ObjectStore.open(request_for().repository) as store:
         assert store.read(first).kind == "commit"
+
+
+@pytest.mark.parametrize("suffix", [".pack", ".idx"])
+async def test_G17_a_collected_copy_that_lost_its_pack_is_fetched_anew_for_proposals_too(
+    suffix, repo, cache, request_for, monkeypatch
+):
+    async def fetch_base():
+        async with Desk(LocalGit(), cache, request_for(), push_credentials=None, tenant="team-a") as desk:
+            return await desk.fetch_base()
+
+    tip = repo.line(2)[-1]
+    fetch(request_for())
+    with monkeypatch.context() as patched:
+        patched.setattr("gitops_ctl.git.repository.is_due", lambda path: True)
+        (pack,) = pack_files(await cache.collect(request_for(), keep=(), collector=InProcess()))
+    pack.with_suffix(suffix).unlink()
+    with pytest.raises(GitopsError) as caught:
+        await fetch_base()
+    assert caught.value.code is ErrorCode.REPOSITORY_DAMAGED
+    assert await fetch_base() == tip
 
 
 def test_a_copy_that_no_source_names_goes_with_its_last_reader(cache, request_for):

@@ -20,6 +20,7 @@ from gitops_ctl.documents.index import DocumentCache
 from gitops_ctl.forge.http import HttpxClient
 from gitops_ctl.git.collect import collect_garbage
 from gitops_ctl.git.fetching import FetchRequest, RemoteTip
+from gitops_ctl.git.layout import pack_files
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.transport import KubeClient
@@ -313,3 +314,25 @@ async def test_a_copy_whose_source_went_while_no_manager_ran_is_removed(lab: Lab
         return not any(lab.cache.iterdir())
 
     await until(is_gone, what="the copy is removed")
+
+
+@pytest.mark.parametrize("then", ["nothing", "a push", "a restart"])
+async def test_G17_a_copy_that_lost_a_pack_is_fetched_anew_once(lab: Lab, then: str) -> None:
+    (old,) = lab.generations
+    (oldest,) = pack_files(old)
+    lab.commit()
+    await lab.look()
+    lost = oldest.with_name("lost")
+    oldest.rename(lost)
+    oldest.with_suffix(".idx").unlink()
+    if then == "a push":
+        lab.commit()
+    if then == "a restart":
+        await lab.restart()
+    await lab.look()
+    await lab.look()
+    (new,) = lab.generations
+    assert not lost.exists()
+    status = await lab.look()
+    assert (status["Ready"]["status"], lab.in_force, lab.generations) == ("True", lab.repo.head(), [new])
+    assert holds(new, lab.root)
