@@ -69,15 +69,15 @@ class CloneCache:
 
     def __init__(self, root: Path) -> None:
         """Removes what an earlier process left unfinished."""
-        self.root = root
+        self.root = root.absolute()  # children that are given its copies run in other folders
         self._lock = threading.Lock()
         self._readers: dict[Path, int] = {}
         self._unnamed: set[Path] = set()
         self._collecting: set[Path] = set()
         self._failed_at: dict[Path, int] = {}
         """Generations that could not be collected, to the number of their packs then."""
-        root.mkdir(parents=True, exist_ok=True)
-        for clone in root.iterdir():
+        self.root.mkdir(parents=True, exist_ok=True)
+        for clone in self.root.iterdir():
             _recover(clone)
 
     def path_for(self, url: GitUrl, *, tenant: str) -> Path:

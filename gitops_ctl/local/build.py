@@ -33,7 +33,7 @@ _POLL_S = 0.5
 def peers_cache() -> Path:
     """Where built components are kept."""
     base = os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
-    return Path(base) / "gitops-ctl" / "peers"
+    return Path(base).absolute() / "gitops-ctl" / "peers"
 
 
 class Builder:

@@ -34,7 +34,7 @@ _MADE = ("certs", "etcd", "gitea", "cache", "logs", "admin.kubeconfig", "audit-p
 def state_home() -> Path:
     """Where local systems are kept when no folder is named."""
     base = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local" / "state")
-    return Path(base) / "gitops-ctl"
+    return Path(base).absolute() / "gitops-ctl"
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,6 +14,7 @@ from gitops_ctl.git.layout import REDIRECTS, UNFINISHED_FILE, exclusive, prepare
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.transport import ChildTransport
 from gitops_ctl.git.url import parse_url
+from tests.support.git_repos import RepoBuilder
 
 URL = parse_url("https://git.example.net/net/work")
 
@@ -33,6 +34,16 @@ def test_a_copy_that_cannot_be_made_is_told_with_the_words_of_the_system_and_mad
         assert told.value.code is ErrorCode.FETCH_FAILED
         assert "cache folder" in told.value.hint
     assert pygit2.Repository(str(cache.path_for(URL, tenant="team-a"))).is_bare
+
+
+async def test_a_relative_cache_folder_is_the_same_for_the_child_that_fetches(
+    repo: RepoBuilder, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    tip, url = repo.commit({"a": "1"}), parse_url(repo.url, allow_file=True)
+    monkeypatch.chdir(tmp_path)
+    path = CloneCache(Path("cache")).path_for(url, tenant="team-a")
+    await ChildTransport().fetch(FetchRequest(url=url, repository=path, ref=Ref("branch", "main")))
+    assert tip in pygit2.Repository(str(path))
 
 
 def test_a_cache_folder_that_became_a_file_is_told_too(tmp_path: Path) -> None:

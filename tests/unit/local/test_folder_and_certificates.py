@@ -16,6 +16,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.local.binaries import PROGRAMS, from_assets
+from gitops_ctl.local.build import peers_cache
 from gitops_ctl.local.certificates import Authority, service_account_key
 from gitops_ctl.local.controlplane import issue_kubeconfig
 from gitops_ctl.local.ports import pick_ports
@@ -136,3 +137,9 @@ def test_the_memory_limit_of_a_container_counts(tmp_path: Path) -> None:
     assert free_memory(meminfo=meminfo, group=tmp_path) == 4 * 1024**3
     with pytest.raises(BlockedError, match=r"needs 2\.5 GB of memory, 1\.0 GB are free"):
         require_memory(1024**3, needed=5 * 1024**3 // 2)
+
+
+def test_relative_homes_are_the_same_for_children_that_run_elsewhere(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_STATE_HOME", "state")
+    monkeypatch.setenv("XDG_CACHE_HOME", "cache")
+    assert (state_home(), peers_cache()) == (Path.cwd() / "state/gitops-ctl", Path.cwd() / "cache/gitops-ctl/peers")
