@@ -6,7 +6,7 @@ A file is cut at its document marks before anything is parsed, so that one broke
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, NamedTuple
 
@@ -19,7 +19,7 @@ from gitops_ctl.documents.jsontree import read_json
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.positions import locate, scalar_text
 from gitops_ctl.documents.problem import Problem
-from gitops_ctl.documents.redaction import is_sensitive
+from gitops_ctl.documents.redaction import is_sensitive, sure_part
 from gitops_ctl.documents.shape import Flaw, Shaped, is_list, shape
 from gitops_ctl.documents.yamltree import Finding, Tree, TreeLimits, read_tree
 
@@ -33,6 +33,13 @@ _BOM: Final = b"\xef\xbb\xbf"
 _LFS: Final = b"version https://git-lfs.github.com/spec/"
 _KUSTOMIZATION: Final = frozenset({"kustomization.yaml", "kustomization.yml"})
 _LONGEST_QUOTE: Final = 60
+_WITHOUT_TEXT: Final = {
+    ErrorCode.TAG_REFUSED: "a tag is refused here",
+    ErrorCode.DUPLICATE_KEY: "a key appears twice",
+    ErrorCode.KEY_NOT_A_STRING: "a key is not a string",
+}
+"""For the findings that quote the text, where that could be a piece of a secret (promise P9)."""
+_QUOTE_VALUES: Final = 'write each entry once, as key: "value", with the blank and the quotes'
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,6 +117,7 @@ class Document:
     def problem(self, flaw: Flaw) -> Problem:
         """The finding with its place in the file."""
         line, column = self.where(flaw.pointer)
+        flaw = self._without_secret(flaw)
         return Problem(
             code=flaw.code,
             message=flaw.message,
@@ -122,6 +130,15 @@ class Document:
             severity=flaw.severity,
             object=self.id if self.tree else None,
         )
+
+    def _without_secret(self, flaw: Flaw) -> Flaw:
+        """Among the values of a Secret, a key without a value may be a piece of one (promise P9)."""
+        member = flaw.pointer.removeprefix("/").partition("/")[0]
+        is_entry = self.gvk.kind == "Secret" and flaw.pointer.startswith(("/data/", "/stringData/"))
+        if not is_entry or flaw.pointer not in self.nulls:
+            return flaw
+        message = f"an entry of {member} has no value, a string is due"
+        return replace(flaw, message=message, pointer=f"/{member}", hint=_QUOTE_VALUES)
 
     def _how_to_quote(self, flaw: Flaw) -> str:
         """The text as it was written, in quotes; nothing for what could be a secret (fault Y05)."""
@@ -242,7 +259,7 @@ class _Reading:
             shaped = shape(tree.value) if isinstance(tree.value, dict) else Shaped(None, ())
             name = None if shaped.tree is None or is_list(tree.value) else ObjectId.of(shaped.tree)
             for finding in tree.findings:
-                self._report_finding(finding, offset=part.offset, name=name)
+                self._report_finding(_discreet(finding, tree.value), offset=part.offset, name=name)
             return
         line = part.offset + tree.line
         self._add_value(tree.value, part=part, line=line, base=(), nulls=tree.nulls)
@@ -311,6 +328,16 @@ class _Reading:
 
     def _report(self, code: ErrorCode, message: str, *, line: int, column: int) -> None:
         self.problems.append(Problem(code, message, self._file, line, column, self._index))
+
+
+def _discreet(finding: Finding, value: JsonValue) -> Finding:
+    """The finding without what could be a piece of a secret; without a tree nobody knows what could be."""
+    if isinstance(value, dict) and not is_sensitive(value, finding.pointer):
+        return finding
+    pointer = sure_part(value, finding.pointer) if isinstance(value, dict) else ""
+    if finding.code not in _WITHOUT_TEXT:
+        return replace(finding, pointer=pointer)
+    return replace(finding, message=_WITHOUT_TEXT[finding.code], pointer=pointer, hint=_QUOTE_VALUES)
 
 
 def _nulls_by_entry(nulls: tuple[str, ...]) -> dict[str, list[str]]:

@@ -1,25 +1,47 @@
 """May a value be shown?  Asked before a message quotes one (promise P9)."""
 
 from collections.abc import Mapping
+from typing import Final
 
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
 from gitops_ctl.core.redact import redact_object
-from gitops_ctl.documents.pointer import steps_of
+from gitops_ctl.documents.pointer import pointer_of, steps_of
+
+_KINDS: Final = ("Secret", "SecretList")
+_VALUES: Final = ("data", "stringData")
 
 
 def is_sensitive(tree: JsonObject, pointer: str) -> bool:
     """True for values of a Secret, and below names that say that they hold one; also `value` beside such a `name`."""
-    if text_at(tree, "kind") == "Secret":
+    if text_at(tree, "kind") in _KINDS:
         return True
     node: JsonValue = tree
     for step in steps_of(pointer):
         names = [step]
         if isinstance(node, Mapping):
+            # An entry of a List, or a Secret whose kind is not spelled so.
+            if step == "stringData" or text_at(node, "kind") in _KINDS:
+                return True
             names.append(text_at(node, "name"))
         if any(_names_a_secret(name) for name in names):
             return True
         node = _below(node, step)
     return False
+
+
+def sure_part(tree: JsonObject, pointer: str) -> str:
+    """The beginning of a sensitive pointer whose steps are names for sure.
+
+    A value without quotes can be read as keys: `{p: a,b}` has a key `b` without a value, and `p: {a}` one below the entry.
+    """
+    node: JsonValue = tree
+    kept: list[str] = []
+    for step in steps_of(pointer):
+        node = _below(node, step)
+        if node is None or (len(kept) > 1 and kept[-2] in _VALUES):
+            break
+        kept.append(step)
+    return pointer_of(kept)
 
 
 def _below(node: JsonValue, step: str) -> JsonValue:
