@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 from typing import Final, NoReturn
@@ -63,7 +64,9 @@ class KindManager:
 
     async def stop(self) -> None:
         """End the manager; the cluster stays."""
-        self._folder.write_state(kind_state(self._folder))  # first: an `up` meanwhile waits, and starts a new one
+        # First: an `up` meanwhile waits, and starts a new one.  On a full disk the old record stays, and ends with our lock.
+        with suppress(OSError):
+            self._folder.write_state(kind_state(self._folder))
         await self._manager.stop()
 
     def _started(self, pid: int, _before: Exit | None) -> None:

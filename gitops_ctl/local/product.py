@@ -116,7 +116,7 @@ class LocalManager:
     """Keeps one process running until `stop`."""
 
     def __init__(self, spec: ProcessSpec, *, clock: Clock, on_change: Callable[[int, Exit | None], None]) -> None:
-        """`on_change` hears the process id of each start, and how the one before ended."""
+        """`on_change` hears the process id of each start, and how the one before ended; after an OSError it hears that again."""
         self._spec = spec
         self._clock = clock
         self._on_change = on_change
@@ -125,7 +125,8 @@ class LocalManager:
 
     async def start(self) -> None:
         """Start the process; its end is noticed and it is started again."""
-        await self._spawn(None)
+        await self._family.spawn(self._spec)
+        self._on_change(self._family.pids[self._spec.name], None)
         self._keeping = asyncio.create_task(self._keep(), name="keep the manager")
 
     async def stop(self, *, graceful: bool = True) -> None:
@@ -136,9 +137,15 @@ class LocalManager:
                 await self._keeping
         await self._family.stop(graceful=graceful)
 
-    async def _spawn(self, before: Exit | None) -> None:
-        await self._family.spawn(self._spec)
-        self._on_change(self._family.pids[self._spec.name], before)
+    async def _start_again(self, before: Exit) -> None:
+        """Its log and the record of its start need the disk, which may be full for a while."""
+        while True:
+            with suppress(OSError):
+                if not self._family.pids:
+                    await self._family.spawn(self._spec)
+                self._on_change(self._family.pids[self._spec.name], before)
+                return
+            await self._clock.sleep(_RESTART_S)
 
     async def _keep(self) -> None:
         wait_s = _RESTART_S
@@ -150,4 +157,4 @@ class LocalManager:
                 wait_s = _RESTART_S
             await self._clock.sleep(wait_s)
             wait_s = min(_RESTART_CAP_S, wait_s * 2)
-            await self._spawn(ended)
+            await self._start_again(ended)

@@ -104,7 +104,8 @@ async def supervise(job: Job, *, clock: Clock) -> str:
                 return ""
             ended = exit_.result()
             reason = f"{ended.name} {ended.cause}; all components are stopped; its log: {ended.log}"
-            folder.write_failure(reason)
+            with suppress(OSError):  # a full disk may be the very reason
+                folder.write_failure(reason)
             return reason
         finally:
             await system.stop()
@@ -160,9 +161,9 @@ class _System:
         await self._manager.start()
 
     def _manager_started(self, pid: int, before: Exit | None) -> None:
+        self._folder.write_state(self._state(manager=pid))
         if before is not None:
             _log(self._clock, f"the manager {before.cause} and is started again; its log: {before.log}.1")
-        self._folder.write_state(self._state(manager=pid))
 
     async def first_exit(self) -> Exit:
         """Wait until a component ends; the others still run."""
@@ -292,7 +293,8 @@ def _state(job: Job, plane: ControlPlane) -> SystemState:
 
 
 def _log(clock: Clock, *words: str) -> None:
-    print(to_rfc3339(clock.wall()), *words, file=sys.stderr, flush=True)
+    with suppress(OSError):  # a full disk ends nothing
+        print(to_rfc3339(clock.wall()), *words, file=sys.stderr, flush=True)
 
 
 def _run(main: Coroutine[Any, Any, str]) -> int:
