@@ -3,21 +3,29 @@
 import fcntl
 import os
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 
 
 @contextmanager
-def turn_at(path: Path) -> Iterator[None]:
+def turn_at(path: Path, *, waits: bool = True) -> Iterator[bool]:
     """Wait until no other process has its turn at `path`; where the file system has no locks, nobody waits.
+
+    Gives whether the turn is ours, which it can only fail to be without `waits`.
 
     Raises:
         OSError: it cannot be opened.
     """
     descriptor = os.open(path, os.O_RDONLY)
     try:
-        with suppress(OSError):
-            fcntl.flock(descriptor, fcntl.LOCK_EX)
-        yield
+        yield _take(descriptor, fcntl.LOCK_EX if waits else fcntl.LOCK_EX | fcntl.LOCK_NB)
     finally:
         os.close(descriptor)
+
+
+def _take(descriptor: int, mode: int) -> bool:
+    try:
+        fcntl.flock(descriptor, mode)
+    except OSError as error:
+        return not isinstance(error, BlockingIOError)
+    return True

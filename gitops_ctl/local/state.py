@@ -42,7 +42,7 @@ class SystemState:
     """A system that is up.  `kind` is `processes`, `kind` or `external`; `pids` is empty unless it is `processes`.
 
     `manager` is the process id of the product's manager, 0 when it does not run here; it changes when that is started again.
-    `forge` is the address of the forge, empty when none runs here.
+    `forge` is the address of the forge, empty when none runs here; `nodes` counts the simulated Nodes.
     """
 
     kind: str
@@ -55,6 +55,7 @@ class SystemState:
     kubectl: str = ""
     manager: int = 0
     forge: str = ""
+    nodes: int = 0
 
 
 class SystemFolder:

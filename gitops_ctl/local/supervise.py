@@ -64,10 +64,10 @@ def tied_argv(argv: tuple[str, ...]) -> tuple[str, ...]:
     return (sys.executable, "-I", "-S", str(_SHIM), str(os.getpid()), *argv)
 
 
-def log_tail(path: Path, *, lines: int = 8) -> str:
-    """The last lines of a log file, empty when there is none."""
+def log_tail(path: Path, *, lines: int = 8, after: int = 0) -> str:
+    """The last lines of a log file without its first `after` bytes, empty when there is none."""
     with suppress(OSError), path.open("rb") as stream:
-        stream.seek(max(0, stream.seek(0, os.SEEK_END) - _TAIL_BYTES))
+        stream.seek(max(after, stream.seek(0, os.SEEK_END) - _TAIL_BYTES))
         return "\n".join(stream.read().decode("utf-8", "replace").splitlines()[-lines:])
     return ""
 

@@ -204,6 +204,7 @@ async def start_supervisor(job: Job, *, clock: Clock) -> SystemState:
     folder.create()
     folder.logs.mkdir(exist_ok=True)
     log = folder.logs / "supervisor.log"
+    earlier = log.stat().st_size if log.exists() else 0
     pid = _spawn_detached(job, log)
     try:
         while _goes_on(pid):
@@ -216,7 +217,9 @@ async def start_supervisor(job: Job, *, clock: Clock) -> SystemState:
         await asyncio.to_thread(os.waitpid, pid, 0)
         raise
     raise TerminalError(
-        f"the local system did not start: {log_tail(log, lines=3)}", code=ErrorCode.LOCAL_SYSTEM, subject=str(log)
+        f"the local system did not start: {log_tail(log, lines=3, after=earlier)}",
+        code=ErrorCode.LOCAL_SYSTEM,
+        subject=str(log),
     )
 
 
@@ -289,6 +292,7 @@ def _state(job: Job, plane: ControlPlane) -> SystemState:
         supervisor=os.getpid(),
         pids=dict(plane.pids),
         audit_log=str(plane.folder.logs / "audit.log") if job.options.audit else "",
+        nodes=job.options.nodes,
     )
 
 

@@ -1,13 +1,14 @@
 """Brings a local system up and takes it down, whatever it is made of.
 
 The first that works is taken: a kubeconfig that was named; the programs in `KUBEBUILDER_ASSETS`; a `kind` cluster when a container
-engine answers; else programs that are built from Go modules.  A system that is up already is given back as it is.
+engine answers; else programs that are built from Go modules.  A system that is up already is given back if it has all that is asked for.
 """
 
 import enum
 import os
 import shutil
-from collections.abc import Mapping
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -25,6 +26,7 @@ from gitops_ctl.local.state import SystemFolder, SystemState
 from gitops_ctl.local.supervisor import Job, start_supervisor, stop_supervisor, supervise
 
 _POLL_S = 0.1
+_WAITING = "waiting for another process that starts or stops this system"
 
 
 class Provider(enum.Enum):
@@ -74,40 +76,59 @@ async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> Sys
         state = await _external(request, request.kubeconfig, clock=clock)
         folder.write_state(state)
         return state
+    if running := _running(request, folder, state):
+        return running
+    # Before the turn: who waits for the build of another process is shown how far that is.
+    maker = await _kind(request) or await job_for(request, progress=progress)
+    async with _turn(folder, progress=progress, clock=clock):
+        if running := _running(request, folder, await _settled(folder, progress=progress, clock=clock)):
+            return running
+        if isinstance(maker, Path):
+            return await _with_kind(request, maker, progress=progress, clock=clock)
+        if reason := folder.last_failure():
+            progress.update(f"the last run ended by itself: {reason}")
+        progress.update("starting the control plane")
+        return await start_supervisor(maker, clock=clock)
+
+
+def _running(request: Request, folder: SystemFolder, state: SystemState | None) -> SystemState | None:
+    """The system that runs already, None when one is to be started; raises when the folder has something else than is asked for."""
     if request.needs_processes:
         _require_no_kind(folder)
     if request.provider is Provider.KIND:
         _require_no_processes(folder)
-    if state is not None and state.supervisor:
-        _require_forge(request, folder, state)
-        return state
-    if kind := await _kind(request):
-        return await _with_kind(request, kind, progress=progress, clock=clock)
-    if reason := folder.last_failure():
-        progress.update(f"the last run ended by itself: {reason}")
-    job = await job_for(request, progress=progress)
-    progress.update("starting the control plane")
-    return await start_supervisor(job, clock=clock)
+    if state is None or not state.supervisor:
+        return None
+    _require_all_parts(request, folder, state)
+    return state
+
+
+@asynccontextmanager
+async def _turn(folder: SystemFolder, *, progress: Progress, clock: Clock) -> AsyncIterator[None]:
+    """Be the only `up` that starts something: the folder itself is not held until the supervisor runs."""
+    while True:
+        with turn_at(folder.path, waits=False) as is_ours:
+            if is_ours:
+                yield
+                return
+        progress.update(_WAITING)
+        await clock.sleep(_POLL_S)
 
 
 async def _with_kind(request: Request, kind: Path, *, progress: Progress, clock: Clock) -> SystemState:
     folder = SystemFolder(request.directory.absolute())
-    # The folder is not held between kind's end and the supervisor's start; a second `up` must not take it then.
-    with turn_at(folder.path):
-        if (state := await _settled(folder, progress=progress, clock=clock)) and state.supervisor:
-            return state
-        progress.update("asking kind for the cluster; the first time its image is downloaded")
-        with folder.held():
-            await create_cluster(kind, folder=folder)
-        try:
-            if not request.manager:
-                return replace(await _external(request, folder.admin_kubeconfig, clock=clock), kind="kind")
-            progress.update("installing gitops-ctl")
-            job = Job(folder.path, None, request.options, request.owner, manager=True)
-            return await start_supervisor(job, clock=clock)
-        except GitopsError as error:
-            hint = how_to_revive(folder)
-            raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
+    progress.update("asking kind for the cluster; the first time its image is downloaded")
+    with folder.held():
+        await create_cluster(kind, folder=folder)
+    try:
+        if not request.manager:
+            return replace(await _external(request, folder.admin_kubeconfig, clock=clock), kind="kind")
+        progress.update("installing gitops-ctl")
+        job = Job(folder.path, None, request.options, request.owner, manager=True)
+        return await start_supervisor(job, clock=clock)
+    except GitopsError as error:
+        hint = how_to_revive(folder)
+        raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
 
 
 async def run_in_foreground(request: Request, *, progress: Progress, clock: Clock) -> str:
@@ -163,7 +184,7 @@ async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
 async def _settled(folder: SystemFolder, *, progress: Progress, clock: Clock) -> SystemState | None:
     """What is up, after another process that is starting or stopping it has done so."""
     while not ((state := folder.state()) and state.supervisor) and folder.is_held():
-        progress.update("waiting for another process that starts or stops this system")
+        progress.update(_WAITING)
         await clock.sleep(_POLL_S)
     return state
 
@@ -237,10 +258,16 @@ async def _external(request: Request, kubeconfig: Path, *, clock: Clock) -> Syst
     )
 
 
-def _require_forge(request: Request, folder: SystemFolder, state: SystemState) -> None:
-    if request.forge and not state.forge:
+def _require_all_parts(request: Request, folder: SystemFolder, state: SystemState) -> None:
+    lacks = {
+        "a manager": request.manager and not state.manager,
+        "a forge": request.forge and not state.forge,
+        "an audit log": request.options.audit and not state.audit_log,
+        f"{request.options.nodes} simulated Nodes": request.options.nodes > state.nodes,
+    }
+    if missing := [part for part, is_missing in lacks.items() if is_missing]:
         raise BlockedError(
-            "the local system is up without a forge",
+            f"the local system is up without {', '.join(missing)}",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
             hint="stop it with `gitops-ctl down` and start it again; its data is kept",

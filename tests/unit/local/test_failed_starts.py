@@ -88,8 +88,11 @@ async def test_a_taken_port_leads_to_another_start_with_other_ports(programs: Pr
 async def test_the_supervisor_tells_a_failed_start_to_whoever_waits(programs: Programs, tmp_path: Path) -> None:
     programs.does("etcd", "print('the disk is full'); raise SystemExit(7)")
     job = Job(tmp_path / "system", programs.binaries, Options())
+    (job.directory / "logs").mkdir(parents=True)
+    (job.directory / "logs" / "supervisor.log").write_text("of an earlier run\n")
     with pytest.raises(TerminalError) as caught:
         await start_supervisor(job, clock=SystemClock())
+    assert "of an earlier run" not in caught.value.message
     assert "error GC9006 local-system: etcd exited with status 7: the disk is full" in caught.value.message
     assert processes_of(str(tmp_path / "system")) == []
     assert SystemFolder(tmp_path / "system").state() is None
