@@ -7,18 +7,24 @@ are issued anew at each start, so none can expire while it is needed.
 
 import os
 from base64 import b64encode
+from collections.abc import Callable
 from datetime import datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
+from typing import TypeVar
 
 import yaml
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from gitops_ctl.core.clock import Clock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
 
+_Parsed = TypeVar("_Parsed")
 _Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 _AUTHORITY_DAYS = 3650
 _LEAF_DAYS = 365
@@ -40,11 +46,8 @@ class Authority:
         key_path = directory / f"{name}.key"
         if not self.certificate_path.exists() or not key_path.exists():
             self._create(name, key_path, key=_rsa_key() if checked_often else ec.generate_private_key(ec.SECP256R1()))
-        # The key is one that was made here; to prove its primes again would take as long as it took to find them.
-        self._key = serialization.load_pem_private_key(
-            key_path.read_bytes(), password=None, unsafe_skip_rsa_key_validation=True
-        )
-        self._certificate = x509.load_pem_x509_certificate(self.certificate_path.read_bytes())
+        self._key = _read(key_path, _private_key)
+        self._certificate = _read(self.certificate_path, x509.load_pem_x509_certificate)
 
     def server(self, name: str) -> tuple[Path, Path]:
         """Certificate and key files for a server on the loopback address that also connects to its peers."""
@@ -109,6 +112,8 @@ def service_account_key(directory: Path) -> tuple[Path, Path]:
             public,
             key.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo),
         )
+    _read(private, _private_key)
+    _read(public, serialization.load_pem_public_key)
     return private, public
 
 
@@ -143,6 +148,29 @@ def write_private(path: Path, data: bytes) -> None:
         fresh.replace(path)
     finally:
         fresh.unlink(missing_ok=True)
+
+
+def _read(path: Path, parse: Callable[[bytes], _Parsed]) -> _Parsed:
+    """What a file that is kept between starts holds.
+
+    Raises:
+        BlockedError: LOCAL_SYSTEM, it is damaged.  It is not replaced unasked: whoever trusts it would be locked out.
+    """
+    try:
+        return parse(path.read_bytes())
+    except ValueError as error:
+        # The remedy is in the message, which is what `up` quotes from the log of the supervisor.
+        raise BlockedError(
+            f"{path.name} is empty or damaged; remove it, and the next start makes a new one",
+            code=ErrorCode.LOCAL_SYSTEM,
+            subject=str(path),
+            hint="remove the file; the data of the system is kept",
+        ) from error
+
+
+def _private_key(pem: bytes) -> PrivateKeyTypes:
+    # The key is one that was made here; to prove its primes again would take as long as it took to find them.
+    return serialization.load_pem_private_key(pem, password=None, unsafe_skip_rsa_key_validation=True)
 
 
 def _builder(

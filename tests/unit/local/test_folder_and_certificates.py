@@ -143,3 +143,19 @@ def test_relative_homes_are_the_same_for_children_that_run_elsewhere(monkeypatch
     monkeypatch.setenv("XDG_STATE_HOME", "state")
     monkeypatch.setenv("XDG_CACHE_HOME", "cache")
     assert (state_home(), peers_cache()) == (Path.cwd() / "state/gitops-ctl", Path.cwd() / "cache/gitops-ctl/peers")
+
+
+@pytest.mark.parametrize("name", ["ca.crt", "ca.key", "service-account.key", "service-account.pub"])
+def test_a_kept_key_or_certificate_that_is_empty_is_named_with_a_remedy_that_works(tmp_path: Path, name: str) -> None:
+    def load() -> object:
+        return (
+            Authority(tmp_path, "ca", clock=SystemClock()) if name.startswith("ca") else service_account_key(tmp_path)
+        )
+
+    load()
+    (tmp_path / name).write_bytes(b"")
+    with pytest.raises(BlockedError, match="remove it") as caught:
+        load()
+    assert (caught.value.code, caught.value.subject) == (ErrorCode.LOCAL_SYSTEM, str(tmp_path / name))
+    (tmp_path / name).unlink()
+    load()
