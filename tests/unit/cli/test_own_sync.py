@@ -42,9 +42,9 @@ async def test_diff_shows_what_follows_from_another_path_in_the_checkout(site: B
     assert await actions(site) == {"site": "change", "a": "prune", "b": "create"}
 
 
-async def test_diff_does_not_trust_a_guard_that_comes_with_the_removal(site: Bench) -> None:
+async def test_diff_keeps_what_goes_with_the_commit_that_switches_prune_off(site: Bench) -> None:
     site.repo.commit(own(prune={"enabled": False}), delete=["site/a.yaml"])
-    assert await actions(site) == {"site": "change", "a": "prune"}
+    assert await actions(site) == {"site": "change", "a": "kept"}
 
 
 def test_a_setting_that_the_document_leaves_out_goes_only_when_nobody_else_has_it() -> None:
