@@ -263,7 +263,12 @@ class ControlPlane:
         }
         write_private(policy, yaml.safe_dump(rules).encode())
         self.folder.logs.mkdir(exist_ok=True)
-        return {"audit-policy-file": policy, "audit-log-path": self.folder.logs / "audit.log"}
+        # Megabytes.  Readers go on from an offset, which a rotation at the default of 100 would leave behind the end.
+        return {
+            "audit-policy-file": policy,
+            "audit-log-path": self.folder.logs / "audit.log",
+            "audit-log-maxsize": 2048,
+        }
 
     def _controller_manager(self) -> ProcessSpec:
         signing_key, _ = service_account_key(self.folder.certs)
