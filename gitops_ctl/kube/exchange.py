@@ -64,7 +64,7 @@ class Limits:
     attempts: int = ATTEMPTS
     timeout_s: float = REQUEST_S
     connect_s: float = CONNECT_S
-    concurrency: int = 32
+    concurrency: int = 64
 
 
 def retry_delay(attempt: int, *, retry_after_s: float | None, draw: float) -> float:

@@ -98,7 +98,7 @@ class KubeClient:
         *,
         component: str,
         clock: Clock | None = None,
-        concurrency: int = 32,
+        concurrency: int = 64,
         limits: Limits | None = None,
         draw: Callable[[], float] | None = None,
         require: Callable[[], None] = lambda: None,

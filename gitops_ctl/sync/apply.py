@@ -37,8 +37,8 @@ from gitops_ctl.sync.model import Applied, Apply, Desired, Entry, Held, Mode, Ow
 from gitops_ctl.sync.prune import propagation_of
 from gitops_ctl.sync.takeover import migration_patch, needs_takeover, takeover_patch
 
-WIDTH: Final = 16
-"""Applies of one stage at a time."""
+WIDTH: Final = 32
+"""Applies of one stage at a time: half of what a client sends at once, so that one slow Sync leaves room for others (ADR 21)."""
 
 NOT_SERVED_YET_S: Final = (0.05, 0.1, 0.2, 0.4, 0.8)
 """Waits after a 404 of a kind that discovery shows: its path follows Established by some milliseconds (S10)."""
