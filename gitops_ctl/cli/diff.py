@@ -32,12 +32,11 @@ from gitops_ctl.documents.worktree import repository_root
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.scheduling.options import Options
 from gitops_ctl.sync.clusters import Clusters
-from gitops_ctl.sync.declared import outdated
+from gitops_ctl.sync.declared import decides, outdated
 from gitops_ctl.sync.diff import rendered
 from gitops_ctl.sync.inventory import InventoryStore, Unit, recorded_of
 from gitops_ctl.sync.listing import Listing, Load
 from gitops_ctl.sync.loading import CheckedLoader
-from gitops_ctl.sync.model import Mode
 from gitops_ctl.sync.reconcile import account_of
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
@@ -149,7 +148,7 @@ async def compared_by(client: KubeClient, wish: Wish) -> Comparison:
 async def _as_declared(question: Question, sync: Sync, *, trees: Sequence[JsonObject]) -> Sync:
     """A Sync as its document in the checkout would make it; as it is where there is none that would be applied."""
     document = await question.listing.document_of(sync, discovery=await question.cluster.mapper.all())
-    if document is None or document.mode in (Mode.IGNORE, Mode.IF_NOT_PRESENT):
+    if document is None or not decides(document):
         return sync
     live = next(tree for tree in trees if text_at(tree, "metadata", "uid") == sync.metadata.uid)
     return next(iter(_readable([with_declared_spec(live, document.tree)])), sync)

@@ -25,6 +25,8 @@ from gitops_ctl.kube.answers import Gone, Unauthenticated, classify
 from gitops_ctl.kube.config import ClusterConfig
 
 CONNECT_S: Final = 5.0
+CONCURRENCY: Final = 64
+"""Requests of one client in flight, watches apart (ADR 21)."""
 REQUEST_S: Final = 30.0
 BODY_LIMIT_BYTES: Final = 4 * 1024 * 1024
 ATTEMPTS: Final = 5
@@ -64,7 +66,7 @@ class Limits:
     attempts: int = ATTEMPTS
     timeout_s: float = REQUEST_S
     connect_s: float = CONNECT_S
-    concurrency: int = 64
+    concurrency: int = CONCURRENCY
 
 
 def retry_delay(attempt: int, *, retry_after_s: float | None, draw: float) -> float:

@@ -24,7 +24,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at,
 from gitops_ctl.kube.answers import Gone, KindNotServed, ServerRefused, classify
 from gitops_ctl.kube.applybody import yaml_safe
 from gitops_ctl.kube.config import ClusterConfig
-from gitops_ctl.kube.exchange import JSON, Call, Exchange, Limits, translated
+from gitops_ctl.kube.exchange import CONCURRENCY, JSON, Call, Exchange, Limits, translated
 from gitops_ctl.kube.lines import LineSplitter, ProtocolFailed
 
 PAGE_SIZE: Final = 500
@@ -98,7 +98,7 @@ class KubeClient:
         *,
         component: str,
         clock: Clock | None = None,
-        concurrency: int = 64,
+        concurrency: int = CONCURRENCY,
         limits: Limits | None = None,
         draw: Callable[[], float] | None = None,
         require: Callable[[], None] = lambda: None,

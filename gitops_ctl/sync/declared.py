@@ -10,16 +10,16 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.gitops import parse_sync
-from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, GROUP
+from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import object_at
+from gitops_ctl.documents.units import SYNC
 from gitops_ctl.sync.model import Desired, DesiredState, Mode
 from gitops_ctl.sync.prune import PruneSpec
 
-_KIND: Final = GroupKind(GROUP, "Sync")
 _UNSEEN: Final = (
     "the document of the Sync is gone, moved or unreadable: bring it back, or end the Sync with kubectl delete"
 )
@@ -43,12 +43,17 @@ class Terms:
 
 def identity_of(sync: Sync) -> ObjectId:
     """The Sync as an object that a document declares."""
-    return ObjectId(_KIND.group, _KIND.kind, sync.metadata.namespace, sync.metadata.name)
+    return ObjectId(SYNC.group, SYNC.kind, sync.metadata.namespace, sync.metadata.name)
+
+
+def decides(document: Desired) -> bool:
+    """Whether the Sync in the cluster follows this document."""
+    return document.mode not in (Mode.IGNORE, Mode.IF_NOT_PRESENT)
 
 
 def declared_sync(document: Desired | None) -> Sync | None:
     """The Sync of a document, with defaults for what it leaves out; None where the document does not decide."""
-    if document is not None and document.mode not in (Mode.IGNORE, Mode.IF_NOT_PRESENT):
+    if document is not None and decides(document):
         with suppress(Refused):  # the Sync that applies it says what is wrong with it
             return parse_sync(
                 {**document.tree, "metadata": {"name": document.id.name, "namespace": document.id.namespace}}
@@ -58,9 +63,7 @@ def declared_sync(document: Desired | None) -> Sync | None:
 
 def declared_syncs(state: DesiredState) -> Iterator[Sync]:
     """The Syncs among the documents of a unit."""
-    found = (
-        declared_sync(one) for item, one in state.objects.items() if item.kind == _KIND.kind and item.group == GROUP
-    )
+    found = (declared_sync(one) for item, one in state.objects.items() if item.group_kind == SYNC)
     return (sync for sync in found if sync is not None)
 
 
@@ -105,11 +108,13 @@ def terms_of(live: Sync, document: Desired | None, *, is_from_git: bool) -> Term
         replace(spec, consent=consent.value) if consent else spec,
         consent.commit if consent else "",
         max(to_seconds(one.delay or "0s") for one in both),
-        _UNSEEN if is_from_git and document is None else _withheld(live, declared) if declared else "",
+        _UNSEEN if is_from_git and document is None else _withheld(live, declared),
     )
 
 
-def _withheld(live: Sync, declared: Sync) -> str:
+def _withheld(live: Sync, declared: Sync | None) -> str:
+    if declared is None:
+        return ""
     if places := other_places(live, declared):
         return f"the document of the Sync has another spec.{places[0]}"
     return "" if declared.spec.prune.enabled else "the document of the Sync does not set spec.prune.enabled"
