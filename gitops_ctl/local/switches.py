@@ -163,7 +163,7 @@ class Switches:
         }
         file = self._folder / "hall.json"
         write_private(file, json.dumps(tree).encode())
-        argv = (sys.executable, "-P", "-m", "tools.peers.hall", str(file))
+        argv = (sys.executable, "-P", "-m", "gitops_ctl.local.simulators.hall", str(file))
         return ProcessSpec(
             "switches", argv, self._folder / "logs/switches.log", environment={"PYTHONPATH": str(self._checkout)}
         )
@@ -189,7 +189,9 @@ class Switches:
     def _subsystems(self, pairs: Mapping[str, Ports]) -> bytes:
         """A port for each switch, which decides on whose file the program works."""
         listen = "".join(f"ListenAddress {LOOPBACK}:{ports.netconf}\n" for ports in pairs.values())
-        run = f"/usr/bin/env PYTHONPATH={self._checkout} {sys.executable} -P -m tools.peers.iosxe.netconf"
+        run = (
+            f"/usr/bin/env PYTHONPATH={self._checkout} {sys.executable} -P -m gitops_ctl.local.simulators.iosxe.netconf"
+        )
         blocks = "".join(
             f"Match LocalPort {ports.netconf}\n  ForceCommand {run} {self._folder / name}.json\n"
             for name, ports in pairs.items()

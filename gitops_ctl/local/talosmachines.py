@@ -28,7 +28,7 @@ from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.supervise import Family, ProcessSpec
 
 VERSION: Final = "v1.14.0"
-_PROGRAM: Final = Path("tools/peers/talos/__main__.py")
+_PROGRAM: Final = Path("gitops_ctl/local/simulators/talos/__main__.py")
 _ADMINISTRATOR: Final = "os:admin"
 _START_S: Final = 60.0
 _POLL_S: Final = 0.1
@@ -134,7 +134,7 @@ class TalosMachines:
             sys.executable,
             "-P",
             "-m",
-            "tools.peers.talos",
+            "gitops_ctl.local.simulators.talos",
             *(f"--{name}={value}" for name, value in options.items()),
         )
         log = self._folder / "logs" / f"{machine.name}.log"

@@ -138,7 +138,7 @@ async def test_after_a_manifest_sync_that_pruned_talos_makes_the_objects_itself(
     argv = [
         sys.executable,
         "-m",
-        "tools.peers.talos.sync",
+        "gitops_ctl.local.simulators.talos.sync",
         f"--state={state}",
         f"--kubeconfig={world.plane.kubeconfig}",
     ]

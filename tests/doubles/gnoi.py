@@ -4,7 +4,7 @@ switch = MemorySwitch(new_device("FOC1234"), now=clock)
 sessions = DirectGnoi({"192.0.2.21:9339": switch})
 async with sessions.session(target) as session: ...
 
-The sessions have the methods of GnoiSession and give its outcomes; faults are those of tools/peers/gnoi/faults.py.  MemorySwitch is a
+The sessions have the methods of GnoiSession and give its outcomes; faults are those of gitops_ctl/local/simulators/gnoi/faults.py.  MemorySwitch is a
 MemoryDevice, so DirectNetconf shows the same switch.  What is tested about TLS, streams and stalls is tested with the peer.
 """
 
@@ -22,9 +22,9 @@ from gitops_ctl.device.gnoianswers import GnoiNotProvisioned, GnoiUnsupported
 from gitops_ctl.device.gnoitarget import GnoiTarget
 from gitops_ctl.device.installstream import CHUNK_BYTES, Content, InstallOrder, InstallTerms, Progress
 from gitops_ctl.device.outcome import Accepted, Outcome, Refused, Unknown
+from gitops_ctl.local.simulators.gnoi import switch
+from gitops_ctl.local.simulators.gnoi.package import PackageError, Received
 from tests.doubles.netconf import MemoryDevice
-from tools.peers.gnoi import switch
-from tools.peers.gnoi.package import PackageError, Received
 
 Point = Callable[[str, str, Literal["before", "after"]], Awaitable[None]]
 """Hears of each call (serial number, method) before anything happens and when everything has; it may raise."""

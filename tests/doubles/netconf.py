@@ -20,8 +20,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.device.netconf import AnswerUnusable, Endpoint, Reply
 from gitops_ctl.device.netconfreply import BASE, read_reply
-from tools.peers.iosxe.netconf import Gone, Session
-from tools.peers.iosxe.state import DeviceFile
+from gitops_ctl.local.simulators.iosxe.netconf import Gone, Session
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 
 
 class MemoryDevice(DeviceFile):
@@ -43,7 +43,7 @@ class MemoryDevice(DeviceFile):
         return device
 
     def fault(self, kind: str, **members: Any) -> None:
-        """See tools/peers/iosxe/netconf.py."""
+        """See gitops_ctl/local/simulators/iosxe/netconf.py."""
         with self.change() as device:
             device["faults"].append({"for": "netconf", "kind": kind, **members})
 

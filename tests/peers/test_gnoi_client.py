@@ -19,11 +19,11 @@ from gitops_ctl.device.login import Login
 from gitops_ctl.device.outcome import Accepted, Outcome, Refused
 from gitops_ctl.fleet.receipt import matches_target
 from gitops_ctl.local.ports import pick_ports
+from gitops_ctl.local.simulators.gnoi.package import Package, write_package
 from tests.support.gnoi_fixtures import pki
 from tests.support.gnoi_images import FileContent, order_of, terms
 from tests.support.gnoi_peer import NEW, OLD, Switch, a_switch, until
 from tests.support.gnoi_pki import GnoiPki
-from tools.peers.gnoi.package import Package, write_package
 
 pytestmark = pytest.mark.peers
 

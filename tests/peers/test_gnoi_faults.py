@@ -11,12 +11,12 @@ from gitops_ctl.device.gnoi import gnoi_session
 from gitops_ctl.device.gnoianswers import GnoiUnsupported
 from gitops_ctl.device.outcome import Accepted, Outcome, Refused, Unknown
 from gitops_ctl.fleet.receipt import matches_target
+from gitops_ctl.local.simulators.gnoi.package import Package, write_package
 from tests.support.gnoi_fixtures import pki
 from tests.support.gnoi_images import FileContent, order_of, terms
 from tests.support.gnoi_peer import NEW, OLD, Switch, a_switch, until
 from tests.support.gnoi_pki import GnoiPki
 from tests.support.kube_clock import SteppedClock
-from tools.peers.gnoi.package import Package, write_package
 
 pytestmark = pytest.mark.peers
 

@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.device.gnoitarget import TlsMaterial
+from gitops_ctl.local.simulators.gnoi.package import write_package
 from tests.support.gnoi_fixtures import pki
 from tests.support.gnoi_peer import LOGIN, NEW, start_switch
 from tests.support.gnoi_pki import GnoiPki
-from tools.peers.gnoi.package import write_package
 
 pytestmark = pytest.mark.peers
 

@@ -16,14 +16,14 @@ from gitops_ctl.device.channel import GnoiUnavailable, gnoi_channel
 from gitops_ctl.device.gnoi import gnoi_session
 from gitops_ctl.device.gnoianswers import GnoiUnsupported
 from gitops_ctl.device.outcome import Accepted, Refused, Unknown
+from gitops_ctl.local.simulators.gnoi.package import write_package
+from gitops_ctl.local.simulators.gnoi.public_target import PublicTarget
 from gitops_ctl.netpb.gnoi.system import system_pb2, system_pb2_grpc
 from gitops_ctl.netpb.gnoi.types import types_pb2
 from tests.support.gnoi_fixtures import pki
 from tests.support.gnoi_images import FileContent, order_of, terms
 from tests.support.gnoi_peer import NEW, Switch, a_switch
 from tests.support.gnoi_pki import GnoiPki
-from tools.peers.gnoi.package import write_package
-from tools.peers.gnoi.public_target import PublicTarget
 
 pytestmark = pytest.mark.peers
 

@@ -10,8 +10,8 @@ from gitops_ctl.device import reads
 from gitops_ctl.device.installcommit import CommitNeed, commit_need, send_commit
 from gitops_ctl.device.netconf import NetconfClient
 from gitops_ctl.device.outcome import Accepted, Unknown
+from gitops_ctl.local.simulators.iosxe.state import activate, new_device
 from tests.support.netconf_device import QUICK, NetconfDevice
-from tools.peers.iosxe.state import activate, new_device
 
 pytestmark = pytest.mark.peers
 NEW = "17.18.03.0.5496.1776157760"

@@ -10,8 +10,8 @@ from gitops_ctl.device import reads
 from gitops_ctl.device.netconf import NetconfClient
 from gitops_ctl.device.networksample import Collector, Look, sample_of
 from gitops_ctl.device.operational import Mode, VersionState
+from gitops_ctl.local.simulators.iosxe.state import activate, new_device
 from tests.support.netconf_device import QUICK, NetconfDevice
-from tools.peers.iosxe.state import activate, new_device
 
 pytestmark = pytest.mark.peers
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"

@@ -5,11 +5,11 @@ import io
 import pytest
 from lxml import etree
 
-from tools.peers.iosxe import state
-from tools.peers.iosxe.framing import Wire
-from tools.peers.iosxe.models import CISCO, configuration, operational_data
-from tools.peers.iosxe.state import DeviceFile, activate, new_device
-from tools.peers.iosxe.subtree import filtered
+from gitops_ctl.local.simulators.iosxe import state
+from gitops_ctl.local.simulators.iosxe.framing import Wire
+from gitops_ctl.local.simulators.iosxe.models import CISCO, configuration, operational_data
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, activate, new_device
+from gitops_ctl.local.simulators.iosxe.subtree import filtered
 
 pytestmark = pytest.mark.peers
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"

@@ -15,10 +15,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, ReplyLost, Unavailable
 from gitops_ctl.device import reads
 from gitops_ctl.device.netconf import AnswerUnusable, NetconfClient, NetconfRefused
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.git_servers import silent_port
 from tests.support.netconf_device import QUICK, NetconfDevice
 from tests.support.netconf_password import PasswordServer
-from tools.peers.iosxe.state import DeviceFile, new_device
 
 pytestmark = pytest.mark.peers
 IMPATIENT = replace(QUICK, rpc_s=0.5)

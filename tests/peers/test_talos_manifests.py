@@ -79,7 +79,7 @@ def bench(tmp_path: Path, control_plane: ControlPlaneHandle, objects: Objects) -
 
 
 def manifest_sync(bench: MachineBench, plane: ControlPlaneHandle, *options: str) -> subprocess.CompletedProcess[str]:
-    command = [sys.executable, "-m", "tools.peers.talos.sync", f"--state={bench.machine.state_file}"]
+    command = [sys.executable, "-m", "gitops_ctl.local.simulators.talos.sync", f"--state={bench.machine.state_file}"]
     command += [f"--kubeconfig={plane.kubeconfig}", *options]
     return subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=60, check=False)
 

@@ -24,6 +24,7 @@ from gitops_ctl.device.worker.secretreader import SecretReader
 from gitops_ctl.fleet import names
 from gitops_ctl.kube.exchange import Call
 from gitops_ctl.kube.transport import WRITE_VERBS
+from gitops_ctl.local.simulators.iosxe.state import new_device
 from tests.doubles.apiserver.direct import Side, direct_client
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
@@ -31,7 +32,6 @@ from tests.support.api_rollouts import HTTPS, a_frozen_plan, a_planned_target, a
 from tests.support.device_world import DEPLOYMENTS, NODES, SECRETS, DeviceWorld
 from tests.support.simulation_loop import run_virtually
 from tests.support.topology_devices import APP_ACCOUNT, NAMESPACE, NETWORK_ACCOUNT
-from tools.peers.iosxe.state import new_device
 
 Tree = dict[str, Any]
 HOST_KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIEV5JSvVX5uVLM/3mUG1rTBnqGxRfNJ7M5Wcr2tOwBXP"

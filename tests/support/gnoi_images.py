@@ -7,7 +7,7 @@ from pathlib import Path
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.device.installstream import InstallOrder, InstallTerms, Progress
 from gitops_ctl.device.pacing import Pacer
-from tools.peers.gnoi.package import Package
+from gitops_ctl.local.simulators.gnoi.package import Package
 
 
 class FileContent:

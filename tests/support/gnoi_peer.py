@@ -20,10 +20,10 @@ from typing import Any
 from gitops_ctl.device.gnoitarget import GnoiTarget, TlsMaterial
 from gitops_ctl.device.login import Login
 from gitops_ctl.local.ports import pick_ports
+from gitops_ctl.local.simulators.gnoi.peer import GnoiSide
+from gitops_ctl.local.simulators.gnoi.switch import prepared
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.gnoi_pki import GnoiPki
-from tools.peers.gnoi.peer import GnoiSide
-from tools.peers.gnoi.switch import prepared
-from tools.peers.iosxe.state import DeviceFile, new_device
 
 ROOT = Path(__file__).parents[2]
 LOGIN = Login("network-author", "hunter-2-and-more")
@@ -65,7 +65,7 @@ class Switch:
             device.update(members)
 
     def fault(self, kind: str, *, on: str, **members: Any) -> None:
-        """See tools/peers/gnoi/faults.py."""
+        """See gitops_ctl/local/simulators/gnoi/faults.py."""
         with self.side.file.change() as device:
             device["faults"].append({"for": "gnoi", "kind": kind, "on": on, **members})
 
@@ -80,17 +80,17 @@ async def a_switch(
     public: bool = False,
     **settings: Any,
 ) -> AsyncIterator[Switch]:
-    """A switch that runs OLD; `settings` are those of tools/peers/gnoi/switch.py.  `pki` None: plain text, and nobody logs in.
+    """A switch that runs OLD; `settings` are those of gitops_ctl/local/simulators/gnoi/switch.py.  `pki` None: plain text, and nobody logs in.
 
     Args:
-        public: it is the target of tools/peers/gnoi/public_target.py.
+        public: it is the target of gitops_ctl/local/simulators/gnoi/public_target.py.
     """
     path = folder / "switch.json"
     file = DeviceFile(path)
     file.create(prepared(new_device("FOC2401L0AA", version=OLD, supervisors=supervisors), **settings))
     (port,) = pick_ports(1)
     if pki is None:
-        from tools.peers.gnoi.front import Shown
+        from gitops_ctl.local.simulators.gnoi.front import Shown
 
         shown, tls, login = Shown(None, None, None), None, None
     else:
@@ -148,7 +148,7 @@ class SwitchProcess:
         self._request("PATCH", "/device", members)
 
     def fault(self, kind: str, **members: Any) -> None:
-        """See tools/peers/gnoi/faults.py; `for="netconf"` is for the other side."""
+        """See gitops_ctl/local/simulators/gnoi/faults.py; `for="netconf"` is for the other side."""
         self._request("POST", "/faults", {"kind": kind, **members})
 
     def clear_faults(self) -> None:
@@ -177,7 +177,7 @@ def start_switch(
         pki: signs its certificate and its callers'.
         login: that every call must carry.
         supervisors: 1 or 2.
-        settings: of tools/peers/gnoi/switch.py.
+        settings: of gitops_ctl/local/simulators/gnoi/switch.py.
     """
     folder.mkdir(parents=True, exist_ok=True)
     state_file, login_file = folder / f"{serial}.json", folder / f"{serial}.login"
@@ -185,7 +185,13 @@ def start_switch(
     login_file.write_text(f"{login.username}\n{login.password}\n")
     shown = pki.shown(serial)
     port, admin = pick_ports(2)
-    arguments = [sys.executable, "-m", "tools.peers.gnoi", f"--state={state_file}", f"--listen=127.0.0.1:{port}"]
+    arguments = [
+        sys.executable,
+        "-m",
+        "gitops_ctl.local.simulators.gnoi",
+        f"--state={state_file}",
+        f"--listen=127.0.0.1:{port}",
+    ]
     arguments += [f"--admin=127.0.0.1:{admin}", f"--certificate={shown.certificate}", f"--key={shown.key}"]
     arguments += [f"--clients={shown.clients}", f"--login={login_file}", f"--owner={os.getpid()}"]
     return SwitchProcess(arguments=arguments, state_file=state_file, port=port, admin=f"127.0.0.1:{admin}")

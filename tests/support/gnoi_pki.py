@@ -10,7 +10,7 @@ from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.x509.oid import NameOID
 
 from gitops_ctl.device.gnoitarget import TlsMaterial
-from tools.peers.gnoi.front import Shown
+from gitops_ctl.local.simulators.gnoi.front import Shown
 
 
 class GnoiPki:

@@ -9,12 +9,12 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.device.gnoi import GnoiClient, SoftwareSessions
 from gitops_ctl.device.gnoitarget import GnoiTarget
 from gitops_ctl.device.outcome import Outcome, Refused, Unknown
+from gitops_ctl.local.simulators.gnoi.package import Package
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.support.gnoi_images import FileContent, order_of, terms
 from tests.support.gnoi_peer import NEW, OLD, a_switch
 from tests.support.gnoi_pki import GnoiPki
-from tools.peers.gnoi.package import Package
-from tools.peers.iosxe.state import DeviceFile, new_device
 
 TARGET = GnoiTarget("192.0.2.21", 9339)
 

@@ -24,6 +24,8 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.gate import Runtime
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.kube.exchange import Call
+from gitops_ctl.local.simulators.gnoi.package import write_package
+from gitops_ctl.local.simulators.iosxe.state import new_device
 from tests.doubles.apiserver.direct import Side, direct_client
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
@@ -32,8 +34,6 @@ from tests.support.examples import is_full_size
 from tests.support.kube_clock import JumpingClock
 from tests.support.ledger_bench import Faults
 from tests.support.rollout_planning import NAMESPACE, REVISION
-from tools.peers.gnoi.package import write_package
-from tools.peers.iosxe.state import new_device
 
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 ODD = "17.15.01.0.1000.1700000000"

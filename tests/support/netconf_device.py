@@ -19,9 +19,9 @@ from typing import Any, Self
 
 from gitops_ctl.device.netconf import Endpoint, Limits, endpoint_of
 from gitops_ctl.local.ports import pick_ports
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.git_keys import SshKey
 from tests.support.git_servers import _wait_for_port
-from tools.peers.iosxe.state import DeviceFile, new_device
 
 ROOT = Path(__file__).parents[2]
 QUICK = Limits(tcp_s=20, hello_s=30, rpc_s=30, commit_s=30, close_s=10)
@@ -69,7 +69,7 @@ class NetconfDevice:
             Path("/run/sshd").mkdir(mode=0o755, exist_ok=True)
         authorized = self._folder / "authorized_keys"
         authorized.write_text(f"{self.user_key.public}\n")
-        program = f"{sys.executable} -m tools.peers.iosxe.netconf {self.file.path}"
+        program = f"{sys.executable} -m gitops_ctl.local.simulators.iosxe.netconf {self.file.path}"
         config = self._folder / "sshd_config"
         # SHLVL: bash reads no ~/.bashrc, which may run and print anything.
         config.write_text(
@@ -97,7 +97,7 @@ class NetconfDevice:
         """Another switch behind the same sshd: sessions that a test left behind must not see it."""
         for pid in map(int, self.file.read()["sessions"]):
             with suppress(OSError):
-                if b"tools.peers.iosxe.netconf" in Path(f"/proc/{pid}/cmdline").read_bytes():
+                if b"gitops_ctl.local.simulators.iosxe.netconf" in Path(f"/proc/{pid}/cmdline").read_bytes():
                     os.kill(pid, signal.SIGKILL)
         self.file.create(state)
 
@@ -119,7 +119,7 @@ class NetconfDevice:
         return endpoint_of(data, name=self.name, address="127.0.0.1", port=self.port)
 
     def fault(self, kind: str, **members: Any) -> None:
-        """See tools/peers/iosxe/netconf.py."""
+        """See gitops_ctl/local/simulators/iosxe/netconf.py."""
         with self.file.change() as device:
             device["faults"].append({"for": "netconf", "kind": kind, **members})
 

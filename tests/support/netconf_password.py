@@ -12,9 +12,9 @@ from typing import Self
 import paramiko
 
 from gitops_ctl.device.netconf import Endpoint, endpoint_of
-from tools.peers.iosxe.framing import Wire
-from tools.peers.iosxe.netconf import Session
-from tools.peers.iosxe.state import DeviceFile
+from gitops_ctl.local.simulators.iosxe.framing import Wire
+from gitops_ctl.local.simulators.iosxe.netconf import Session
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 
 
 class PasswordServer(paramiko.ServerInterface):

@@ -20,6 +20,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.device.journalrecords import Claim, ClaimKey
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.identity import mutation_lease_name
+from gitops_ctl.local.simulators.iosxe.state import new_device
 from gitops_ctl.rollout.campaign.authority import Authority
 from gitops_ctl.rollout.controller import RolloutController, RolloutPorts
 from gitops_ctl.rollout.plan.fleet_look import FleetMemo
@@ -34,7 +35,6 @@ from tests.support.rollout_persons import ACTIONS, Persons
 from tests.support.rollout_planning import NAMESPACE, rollout, source
 from tests.support.rollout_worker import ACCOUNT, NEW, OLD, POD, WaitingClock, Worker, image
 from tests.support.simulation_faults import Crash
-from tools.peers.iosxe.state import new_device
 
 LEASES = ("coordination.k8s.io", "leases")
 ROUND_S = 20.0
@@ -128,7 +128,7 @@ class RolloutWorld(AdmissionWorld):
         return MemorySwitch(state, now=lambda: self.clock.wall().timestamp(), rebootS=15.0, layout=layout)
 
     def set_switch(self, name: str, **settings: Any) -> "RolloutWorld":
-        """Change how a switch behaves: SETTINGS of tools/peers/gnoi/switch.py."""
+        """Change how a switch behaves: SETTINGS of gitops_ctl/local/simulators/gnoi/switch.py."""
         with self.switches[name].change() as device:
             device["gnoi"] |= settings
         return self

@@ -23,11 +23,11 @@ from gitops_ctl.cli.preparing import CHANGED
 from gitops_ctl.core.jsonvalue import objects_at, text_at
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.local.product import LocalManager
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 from gitops_ctl.local.supervise import Exit, ProcessSpec
 from gitops_ctl.local.supervisor import stop_supervisor
 from gitops_ctl.rollout.ledger.lock import device_path
 from gitops_ctl.rollout.proposals.wanted import APPROVAL
-from tools.peers.iosxe.state import DeviceFile
 
 ONCE = ["Install", "Activate", "Commit"]
 ADMIN = "policy-admin-a"

@@ -28,13 +28,13 @@ from gitops_ctl.device.worker.report import Reporter, Taken
 from gitops_ctl.device.worker.secretreader import SecretReader
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.fleet.revision import DeviceSecrets
+from gitops_ctl.local.simulators.gnoi.package import Package, write_package
 from tests.doubles.gnoi import DirectGnoi
 from tests.doubles.netconf import DirectNetconf
 from tests.support.admission_world import DEVICES, ROLLOUTS
 from tests.support.kube_clock import JumpingClock
 from tests.support.rollout_faults import Effect, Process
 from tests.support.rollout_planning import NAMESPACE, REVISION
-from tools.peers.gnoi.package import Package, write_package
 
 if TYPE_CHECKING:
     from tests.support.rollout_simulation import RolloutWorld

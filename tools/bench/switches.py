@@ -12,9 +12,9 @@ from typing import Any
 
 import paramiko
 
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.netconf_password import PasswordServer
 from tools.bench.devices import serial
-from tools.peers.iosxe.state import DeviceFile, new_device
 
 USER, PASSWORD = "operator", "only-for-the-benchmark"
 

@@ -11,9 +11,9 @@ from gitops_ctl.device.gnoitarget import GnoiTarget
 from gitops_ctl.device.installcommit import CommitNeed, commit_need, send_commit
 from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.outcome import Accepted
+from gitops_ctl.local.simulators.iosxe.state import AUTO_ABORT_S, new_device
 from tests.doubles.gnoi import DirectGnoi, MemorySwitch
 from tests.doubles.netconf import DirectNetconf
-from tools.peers.iosxe.state import AUTO_ABORT_S, new_device
 
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 TARGET = GnoiTarget("192.0.2.21", 9339)

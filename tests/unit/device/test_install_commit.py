@@ -8,8 +8,8 @@ from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.device import reads
 from gitops_ctl.device.installcommit import CommitNeed, commit_need, send_commit
 from gitops_ctl.device.outcome import Accepted, Refused, Unknown
+from gitops_ctl.local.simulators.iosxe.state import AUTO_ABORT_S, activate, new_device
 from tests.doubles.netconf import DirectNetconf, MemoryDevice
-from tools.peers.iosxe.state import AUTO_ABORT_S, activate, new_device
 
 OLD, NEW = "17.18.02.0.4112.1766116039", "17.18.03.0.5496.1776157760"
 ENDPOINT = SimpleNamespace(name="FOC1234")

@@ -6,8 +6,8 @@ import tarfile
 
 import pytest
 
+from gitops_ctl.local.simulators.talos.service import unclosed_archive
 from gitops_ctl.talos.kubeconfig import MOST_BYTES, kubeconfig_in
-from tools.peers.talos.service import unclosed_archive
 
 
 @pytest.mark.parametrize("size", [1, 511, 512, 513, 1024, 5000])

@@ -4,10 +4,10 @@ import re
 
 import pytest
 
+from gitops_ctl.local.simulators.talos.config import Config, InvalidError, ParseError
+from gitops_ctl.local.simulators.talos.objects import inventory_key, kube_proxy
+from gitops_ctl.local.simulators.talos.state import StateFile
 from tests.support.talos_configs import machine_config
-from tools.peers.talos.config import Config, InvalidError, ParseError
-from tools.peers.talos.objects import inventory_key, kube_proxy
-from tools.peers.talos.state import StateFile
 
 LEGACY = b"version: v1alpha1\nmachine:\n  type: controlplane\n"
 DOCUMENT = b"---\napiVersion: v1alpha1\nkind: KubeProxyConfig\n"

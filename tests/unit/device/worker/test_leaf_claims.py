@@ -7,10 +7,10 @@ import pytest
 
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device.journal import JournalUnavailable
+from gitops_ctl.local.simulators.iosxe.state import AUTO_ABORT_S
 from tests.support.admission_world import DEVICES, LEAVES
 from tests.support.leaf_world import NEW, OLD, LeafWorld
 from tests.support.rollout_planning import NAMESPACE, ago
-from tools.peers.iosxe.state import AUTO_ABORT_S
 
 
 @pytest.fixture

@@ -2,8 +2,8 @@
 
 import pytest
 
+from gitops_ctl.local.simulators.gnoi import switch as software
 from tests.support.leaf_world import NEW
-from tools.peers.gnoi import switch as software
 
 UNPROVEN = ("Failed", "InstallOutcomeUnknown")
 

@@ -5,8 +5,8 @@ import pytest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.device.worker.campaigns import absent_call
+from gitops_ctl.local.simulators.iosxe.state import AUTO_ABORT_S, commit
 from tests.support.leaf_world import NEW, ODD, OLD
-from tools.peers.iosxe.state import AUTO_ABORT_S, commit
 
 
 async def ended(world, **run):

@@ -9,9 +9,9 @@ from typing import Any
 
 import aiohttp
 
-from tools.peers.talos.cluster import Cluster, ClusterError
-from tools.peers.talos.machine import Machine
-from tools.peers.talos.objects import INVENTORY, MANAGER, inventory_key, with_annotation
+from gitops_ctl.local.simulators.talos.cluster import Cluster, ClusterError
+from gitops_ctl.local.simulators.talos.machine import Machine
+from gitops_ctl.local.simulators.talos.objects import INVENTORY, MANAGER, inventory_key, with_annotation
 
 _RETRY_S = 1.0
 

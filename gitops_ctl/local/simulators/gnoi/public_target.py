@@ -9,9 +9,9 @@ from typing import Any
 
 import grpc
 
+from gitops_ctl.local.simulators.gnoi.faults import Faults
+from gitops_ctl.local.simulators.gnoi.guard import Guard
 from gitops_ctl.netpb.gnoi.system import system_pb2, system_pb2_grpc
-from tools.peers.gnoi.faults import Faults
-from tools.peers.gnoi.guard import Guard
 
 _METHODS = (system_pb2.UNKNOWN, system_pb2.COLD)
 

@@ -5,7 +5,7 @@ from typing import Any
 
 import grpc
 
-from tools.peers.iosxe.state import DeviceFile
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 
 _ON_ITS_WAY_S = 0.1
 """Between the end of a call in the library and the last byte of its reply on the connection."""

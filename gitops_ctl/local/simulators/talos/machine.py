@@ -7,9 +7,9 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any
 
-from tools.peers.talos.config import Config
-from tools.peers.talos.objects import MANIFEST, kube_proxy
-from tools.peers.talos.state import StateFile, sha256
+from gitops_ctl.local.simulators.talos.config import Config
+from gitops_ctl.local.simulators.talos.objects import MANIFEST, kube_proxy
+from gitops_ctl.local.simulators.talos.state import StateFile, sha256
 
 SERVICES = {
     "controlplane": ("apid", "etcd", "kubelet", "machined", "trustd"),

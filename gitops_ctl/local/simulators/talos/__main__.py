@@ -1,4 +1,4 @@
-"""`python -m tools.peers.talos`: one machine, until it is ended.  It prints `ready` when it answers."""
+"""`python -m gitops_ctl.local.simulators.talos`: one machine, until it is ended.  It prints `ready` when it answers."""
 
 import argparse
 import asyncio
@@ -10,17 +10,17 @@ from pathlib import Path
 import grpc
 from aiohttp import web
 
+from gitops_ctl.local.simulators.talos.admin import Admin
+from gitops_ctl.local.simulators.talos.controller import control
+from gitops_ctl.local.simulators.talos.cosi import StateService
+from gitops_ctl.local.simulators.talos.faults import Faults
+from gitops_ctl.local.simulators.talos.forwarding import Forwarding
+from gitops_ctl.local.simulators.talos.front import Front
+from gitops_ctl.local.simulators.talos.machine import Machine
+from gitops_ctl.local.simulators.talos.service import MachineService
+from gitops_ctl.local.simulators.talos.state import StateFile
 from gitops_ctl.netpb.cosi import state_pb2_grpc
 from gitops_ctl.netpb.talos.machine import machine_pb2_grpc
-from tools.peers.talos.admin import Admin
-from tools.peers.talos.controller import control
-from tools.peers.talos.cosi import StateService
-from tools.peers.talos.faults import Faults
-from tools.peers.talos.forwarding import Forwarding
-from tools.peers.talos.front import Front
-from tools.peers.talos.machine import Machine
-from tools.peers.talos.service import MachineService
-from tools.peers.talos.state import StateFile
 
 _LARGEST = 32 * 2**20
 
@@ -80,7 +80,7 @@ def _address(text: str) -> tuple[str, int]:
 
 def main(argv: Sequence[str] | None = None) -> int:
     """The program."""
-    parser = argparse.ArgumentParser(prog="python -m tools.peers.talos")
+    parser = argparse.ArgumentParser(prog="python -m gitops_ctl.local.simulators.talos")
     parser.add_argument("--state", type=Path, required=True)
     parser.add_argument("--listen", required=True, help="HOST:PORT of the Talos API")
     parser.add_argument("--admin", required=True, help="HOST:PORT of the tests' side")

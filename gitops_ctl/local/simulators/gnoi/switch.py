@@ -6,7 +6,7 @@ the future and neither side of the switch answers.
 
 from typing import Any
 
-from tools.peers.iosxe import state
+from gitops_ctl.local.simulators.iosxe import state
 
 SETTINGS: dict[str, Any] = {
     "layout": "single",  # single, whole (one install for both supervisors), individual (one each)

@@ -6,13 +6,13 @@ from typing import Any
 
 import grpc
 
+from gitops_ctl.local.simulators.gnoi import switch
+from gitops_ctl.local.simulators.gnoi.faults import Faults
+from gitops_ctl.local.simulators.gnoi.guard import Guard
+from gitops_ctl.local.simulators.gnoi.package import PackageError, Received
+from gitops_ctl.local.simulators.gnoi.switch import RefusedError
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 from gitops_ctl.netpb.gnoi.os import os_pb2, os_pb2_grpc
-from tools.peers.gnoi import switch
-from tools.peers.gnoi.faults import Faults
-from tools.peers.gnoi.guard import Guard
-from tools.peers.gnoi.package import PackageError, Received
-from tools.peers.gnoi.switch import RefusedError
-from tools.peers.iosxe.state import DeviceFile
 
 _STANDBY = {"absent": os_pb2.StandbyState.NON_EXISTENT, "unavailable": os_pb2.StandbyState.UNAVAILABLE}
 

@@ -10,16 +10,16 @@ import yaml
 from google.protobuf import json_format, struct_pb2
 from google.protobuf.message import Message
 
+from gitops_ctl.local.simulators.talos.faults import Faults
+from gitops_ctl.local.simulators.talos.front import Front
+from gitops_ctl.local.simulators.talos.machine import STATIC_PODS, Machine
+from gitops_ctl.local.simulators.talos.objects import checksum
+from gitops_ctl.local.simulators.talos.rights import ADMIN, SENSITIVE, authorise
 from gitops_ctl.netpb.cosi import state_pb2, state_pb2_grpc
 from gitops_ctl.netpb.talos.resource.config import config_pb2
 from gitops_ctl.netpb.talos.resource.definitions.k8s import k8s_pb2
 from gitops_ctl.netpb.talos.resource.definitions.runtime import runtime_pb2
 from gitops_ctl.netpb.talos.resource.definitions.v1alpha1 import v1alpha1_pb2
-from tools.peers.talos.faults import Faults
-from tools.peers.talos.front import Front
-from tools.peers.talos.machine import STATIC_PODS, Machine
-from tools.peers.talos.objects import checksum
-from tools.peers.talos.rights import ADMIN, SENSITIVE, authorise
 
 _K8S = "kubernetes.talos.dev"
 NAMESPACES = {"config", "controlplane", "k8s", "runtime"}

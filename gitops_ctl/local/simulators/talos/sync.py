@@ -1,4 +1,4 @@
-"""`python -m tools.peers.talos.sync`: the manifest sync with which an upgrade of Kubernetes ends.
+"""`python -m gitops_ctl.local.simulators.talos.sync`: the manifest sync with which an upgrade of Kubernetes ends.
 
 It applies what a control plane renders, and deletes what the inventory lists and nobody renders any more.
 """
@@ -8,10 +8,17 @@ import asyncio
 from pathlib import Path
 from typing import Any
 
-from tools.peers.talos.cluster import Cluster
-from tools.peers.talos.config import Config
-from tools.peers.talos.objects import ANNOTATION, INVENTORY, MANAGER, inventory_key, kube_proxy, with_annotation
-from tools.peers.talos.state import StateFile
+from gitops_ctl.local.simulators.talos.cluster import Cluster
+from gitops_ctl.local.simulators.talos.config import Config
+from gitops_ctl.local.simulators.talos.objects import (
+    ANNOTATION,
+    INVENTORY,
+    MANAGER,
+    inventory_key,
+    kube_proxy,
+    with_annotation,
+)
+from gitops_ctl.local.simulators.talos.state import StateFile
 
 _VERSIONS = {"apps": "apps/v1", "": "v1", "rbac.authorization.k8s.io": "rbac.authorization.k8s.io/v1"}
 
@@ -65,7 +72,7 @@ async def run(arguments: argparse.Namespace) -> None:
 
 def main() -> None:
     """The program."""
-    parser = argparse.ArgumentParser(prog="python -m tools.peers.talos.sync")
+    parser = argparse.ArgumentParser(prog="python -m gitops_ctl.local.simulators.talos.sync")
     parser.add_argument("--state", type=Path, required=True, help="state file of a control plane")
     parser.add_argument("--kubeconfig", type=Path, required=True)
     parser.add_argument("--no-prune", action="store_true")

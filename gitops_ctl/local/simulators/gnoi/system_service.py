@@ -5,11 +5,11 @@ from typing import Any
 
 import grpc
 
+from gitops_ctl.local.simulators.gnoi import switch
+from gitops_ctl.local.simulators.gnoi.faults import Faults
+from gitops_ctl.local.simulators.gnoi.guard import Guard
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 from gitops_ctl.netpb.gnoi.system import system_pb2, system_pb2_grpc
-from tools.peers.gnoi import switch
-from tools.peers.gnoi.faults import Faults
-from tools.peers.gnoi.guard import Guard
-from tools.peers.iosxe.state import DeviceFile
 
 
 class SystemService(system_pb2_grpc.SystemServicer):

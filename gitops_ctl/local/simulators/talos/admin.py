@@ -5,13 +5,13 @@ from typing import Any
 
 from aiohttp import web
 
-from tools.peers.talos.config import Config
-from tools.peers.talos.faults import Fault, Faults
-from tools.peers.talos.forwarding import Forwarding
-from tools.peers.talos.front import Front
-from tools.peers.talos.machine import Machine
-from tools.peers.talos.service import MachineService
-from tools.peers.talos.state import sha256
+from gitops_ctl.local.simulators.talos.config import Config
+from gitops_ctl.local.simulators.talos.faults import Fault, Faults
+from gitops_ctl.local.simulators.talos.forwarding import Forwarding
+from gitops_ctl.local.simulators.talos.front import Front
+from gitops_ctl.local.simulators.talos.machine import Machine
+from gitops_ctl.local.simulators.talos.service import MachineService
+from gitops_ctl.local.simulators.talos.state import sha256
 
 
 class Admin:

@@ -6,9 +6,9 @@ from typing import Any
 
 from aiohttp import web
 
-from tools.peers.gnoi import switch
-from tools.peers.gnoi.front import Shown
-from tools.peers.gnoi.peer import GnoiSide
+from gitops_ctl.local.simulators.gnoi import switch
+from gitops_ctl.local.simulators.gnoi.front import Shown
+from gitops_ctl.local.simulators.gnoi.peer import GnoiSide
 
 
 class Admin:

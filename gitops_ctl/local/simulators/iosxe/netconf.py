@@ -1,6 +1,6 @@
 """The operational side of a device, as the program that sshd starts for the subsystem `netconf`.
 
-`python -m tools.peers.iosxe.netconf STATE-FILE` serves one session on standard input and output: hello, `get` and `get-config` with
+`python -m gitops_ctl.local.simulators.iosxe.netconf STATE-FILE` serves one session on standard input and output: hello, `get` and `get-config` with
 subtree filters, `close-session` and the install commit.  It is no datastore server.  Faults stand in the state file:
 
     {"for": "netconf", "kind": KIND, "on": PLACE, "times": 1, "skip": 0, …}
@@ -21,9 +21,9 @@ from typing import Any
 
 from lxml import etree
 
-from tools.peers.iosxe import models, state
-from tools.peers.iosxe.framing import Wire
-from tools.peers.iosxe.subtree import filtered
+from gitops_ctl.local.simulators.iosxe import models, state
+from gitops_ctl.local.simulators.iosxe.framing import Wire
+from gitops_ctl.local.simulators.iosxe.subtree import filtered
 
 NETCONF = "urn:ietf:params:xml:ns:netconf:base:1.0"
 INSTALL_RPC = models.CISCO + "install-rpc"

@@ -2,7 +2,7 @@
 
 import grpc
 
-from tools.peers.talos.front import Front
+from gitops_ctl.local.simulators.talos.front import Front
 
 ADMIN, OPERATOR, READER = "os:admin", "os:operator", "os:reader"
 _READ = {ADMIN, OPERATOR, READER}

@@ -3,7 +3,7 @@
 import hashlib
 from typing import Any
 
-from tools.peers.talos.config import Proxy
+from gitops_ctl.local.simulators.talos.config import Proxy
 
 INVENTORY = "talos-bootstrap-manifests-inventory"
 ANNOTATION = "config.k8s.io/owning-inventory"

@@ -12,9 +12,9 @@ from typing import Any
 
 import grpc
 
-from tools.peers.gnoi.front import Front
-from tools.peers.gnoi.guard import Guard
-from tools.peers.iosxe.state import DeviceFile
+from gitops_ctl.local.simulators.gnoi.front import Front
+from gitops_ctl.local.simulators.gnoi.guard import Guard
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 
 
 class Faults:

@@ -16,11 +16,11 @@ from typing import Any
 
 from aiohttp import web
 
-from tools.peers.gnoi.front import Shown
-from tools.peers.gnoi.package import Package, write_package
-from tools.peers.gnoi.peer import GnoiSide
-from tools.peers.gnoi.switch import prepared
-from tools.peers.iosxe.state import DeviceFile, new_device
+from gitops_ctl.local.simulators.gnoi.front import Shown
+from gitops_ctl.local.simulators.gnoi.package import Package, write_package
+from gitops_ctl.local.simulators.gnoi.peer import GnoiSide
+from gitops_ctl.local.simulators.gnoi.switch import prepared
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 
 _REBOOT_S = 1.0
 

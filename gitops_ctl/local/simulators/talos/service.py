@@ -10,13 +10,13 @@ from typing import Any
 
 import grpc
 
+from gitops_ctl.local.simulators.talos.config import Config, InvalidError, ParseError
+from gitops_ctl.local.simulators.talos.faults import Faults
+from gitops_ctl.local.simulators.talos.front import Front
+from gitops_ctl.local.simulators.talos.machine import Machine
+from gitops_ctl.local.simulators.talos.rights import authorise
 from gitops_ctl.netpb.talos.common import common_pb2
 from gitops_ctl.netpb.talos.machine import machine_pb2, machine_pb2_grpc
-from tools.peers.talos.config import Config, InvalidError, ParseError
-from tools.peers.talos.faults import Faults
-from tools.peers.talos.front import Front
-from tools.peers.talos.machine import Machine
-from tools.peers.talos.rights import authorise
 
 _Modes = machine_pb2.ApplyConfigurationRequest.Mode
 _APPLIED = "Applied configuration without a reboot"

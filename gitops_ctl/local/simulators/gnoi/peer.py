@@ -6,16 +6,16 @@ from pathlib import Path
 
 import grpc
 
+from gitops_ctl.local.simulators.gnoi import switch
+from gitops_ctl.local.simulators.gnoi.faults import Faults
+from gitops_ctl.local.simulators.gnoi.front import Front, Shown
+from gitops_ctl.local.simulators.gnoi.guard import Guard
+from gitops_ctl.local.simulators.gnoi.os_service import OsService
+from gitops_ctl.local.simulators.gnoi.public_target import PublicTarget
+from gitops_ctl.local.simulators.gnoi.system_service import SystemService
+from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 from gitops_ctl.netpb.gnoi.os import os_pb2_grpc
 from gitops_ctl.netpb.gnoi.system import system_pb2_grpc
-from tools.peers.gnoi import switch
-from tools.peers.gnoi.faults import Faults
-from tools.peers.gnoi.front import Front, Shown
-from tools.peers.gnoi.guard import Guard
-from tools.peers.gnoi.os_service import OsService
-from tools.peers.gnoi.public_target import PublicTarget
-from tools.peers.gnoi.system_service import SystemService
-from tools.peers.iosxe.state import DeviceFile
 
 _LOOK_S = 0.02
 

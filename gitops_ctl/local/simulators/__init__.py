@@ -1,0 +1,1 @@
+"""Simulated devices and machines for the demos and the tests."""
