@@ -1,0 +1,1 @@
+"""Kinds of the cisco.vk API groups."""

@@ -1,0 +1,26 @@
+"""The `nac` command group."""
+
+import importlib
+from typing import Final
+
+import click
+
+SUBCOMMANDS: Final = ("coverage", "diff", "explain", "import", "render", "resolve", "schema")
+
+
+class NacGroup(click.Group):
+    """Imports a subcommand when it is used, so that offline commands do not load the NETCONF libraries."""
+
+    def list_commands(self, ctx: click.Context) -> list[str]:
+        return list(SUBCOMMANDS)
+
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        if cmd_name not in SUBCOMMANDS:
+            return None
+        command: click.Command = importlib.import_module(f"gitops_ctl.cli.nac.{cmd_name}_command").command
+        return command
+
+
+@click.group(cls=NacGroup)
+def nac() -> None:
+    """Resolve, inspect and import Network as Code data for IOS-XE devices."""

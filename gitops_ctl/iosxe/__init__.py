@@ -1,0 +1,1 @@
+"""Configuration of IOS-XE devices from Network as Code."""

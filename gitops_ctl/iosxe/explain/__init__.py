@@ -1,0 +1,1 @@
+"""Descriptions of device configuration changes for commands and pull requests."""

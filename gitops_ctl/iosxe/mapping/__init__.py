@@ -1,0 +1,1 @@
+"""Translation between Network as Code keys and the Cisco-IOS-XE-native YANG model."""

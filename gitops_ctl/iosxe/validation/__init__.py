@@ -1,0 +1,1 @@
+"""Validation of Network as Code data and IOSXEConfig documents."""
