@@ -42,6 +42,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "Say where an object comes from, what a code means, or why a Node is scheduled so.",
     ),
     "manager": ("gitops_ctl.cli.manager:manager", "Run the controllers."),
+    "nac": ("gitops_ctl.cli.nac.command:nac", "Resolve, inspect and import Network as Code data for IOS-XE devices."),
     "plan": (
         "gitops_ctl.cli.topology.plan_command:plan",
         "Say what a commit would do to scheduling, and what a rollout would do.",
