@@ -1,7 +1,7 @@
 # The targets of a day.  `make` alone prints them; each makes .venv from the lock file first when that is needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-cni demo-topology demo-rollout test check sim faults bench soak peers docs
+.PHONY: help demo demo-cni demo-topology demo-rollout test check sim faults bench soak peers conformance docs
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -23,6 +23,7 @@ help:
 	@echo 'make bench         side-by-side measurements, as a table and as JSON'
 	@echo 'make soak          full sizes of what test scales down'
 	@echo 'make peers         builds the real components and runs the tests against them'
+	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR'
 	@echo 'make docs          builds the documentation'
 
 .venv/.synced: uv.lock pyproject.toml tools/setup.sh
@@ -70,6 +71,12 @@ soak: .venv/.synced
 peers: .venv/.synced
 	@$(BIN)/python -m tools.peers
 	@$(PYTEST) -m peers
+
+# YANG models and sample projects are not ours to distribute, so the caller names them.
+conformance: .venv/.synced
+	@test -f '$(YANG)/load-order.txt' || { echo 'make conformance: set YANG to the directory with load-order.txt and 17.15.1/ (YANG=$(YANG))' >&2; exit 2; }
+	@test -d '$(NAC)' || { echo 'make conformance: set NAC to a directory of Network as Code projects for IOS-XE (NAC=$(NAC))' >&2; exit 2; }
+	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(PYTEST) tests/conformance
 
 docs: .venv/.synced
 	@$(BIN)/mkdocs build --strict
