@@ -1,0 +1,67 @@
+"""libyang 2 as a strict validator of a whole configuration: types, choices, references, `must` and `when`."""
+
+import ctypes
+from ctypes import POINTER, byref, c_char_p, c_int, c_uint32, c_void_p
+
+from lxml import etree
+
+from tools.conformance.yang_copies import YangModules
+
+_CTX_DISABLE_SEARCHDIR_CWD = 0x10
+_CTX_EXPLICIT_COMPILE = 0x80
+_FORMAT_XML = 1
+_PARSE_STRICT = 0x020000
+_PARSE_NO_STATE = 0x080000
+_VALIDATE_NO_STATE = 0x1
+_VALIDATE_PRESENT = 0x2
+_LOG_STORE_LAST = 0x06
+
+_SIGNATURES = {
+    "ly_log_options": (c_uint32, [c_uint32]),
+    "ly_ctx_new": (c_int, [c_char_p, ctypes.c_uint16, POINTER(c_void_p)]),
+    "ly_ctx_load_module": (c_void_p, [c_void_p, c_char_p, c_char_p, POINTER(c_char_p)]),
+    "ly_ctx_compile": (c_int, [c_void_p]),
+    "ly_errmsg": (c_char_p, [c_void_p]),
+    "ly_errpath": (c_char_p, [c_void_p]),
+    "lyd_parse_data_mem": (c_int, [c_void_p, c_char_p, c_int, c_uint32, c_uint32, POINTER(c_void_p)]),
+    "lyd_free_all": (None, [c_void_p]),
+}
+
+
+class LibyangValidator:
+    """The modules with all features on, compiled once (about ten seconds)."""
+
+    def __init__(self, modules: YangModules) -> None:
+        self._library = library = ctypes.CDLL("libyang.so.2")
+        for name, (result, arguments) in _SIGNATURES.items():
+            function = getattr(library, name)
+            function.restype, function.argtypes = result, arguments
+        library.ly_log_options(_LOG_STORE_LAST)
+        self._context = c_void_p()
+        options = _CTX_DISABLE_SEARCHDIR_CWD | _CTX_EXPLICIT_COMPILE
+        if library.ly_ctx_new(bytes(modules.directory), options, byref(self._context)):
+            raise RuntimeError(f"libyang cannot read {modules.directory}")
+        all_features = (c_char_p * 2)(b"*", None)
+        for module in modules.load_order:
+            if not library.ly_ctx_load_module(self._context, module.encode(), None, all_features):
+                raise RuntimeError(f"libyang cannot load {module}: {self._describe_error()}")
+        if library.ly_ctx_compile(self._context):
+            raise RuntimeError(f"libyang cannot compile the modules: {self._describe_error()}")
+
+    def find_error(self, native: etree._Element) -> str | None:
+        """Return the first violation in a complete `<native>` tree (not an edit), or None if it is valid."""
+        tree = c_void_p()
+        failed = self._library.lyd_parse_data_mem(
+            self._context,
+            etree.tostring(native, encoding="utf-8", with_tail=False),
+            _FORMAT_XML,
+            _PARSE_STRICT | _PARSE_NO_STATE,
+            _VALIDATE_NO_STATE | _VALIDATE_PRESENT,
+            byref(tree),
+        )
+        self._library.lyd_free_all(tree)
+        return self._describe_error() if failed else None
+
+    def _describe_error(self) -> str:
+        parts = (self._library.ly_errmsg(self._context), self._library.ly_errpath(self._context))
+        return " ".join(part.decode(errors="replace") for part in parts if part)

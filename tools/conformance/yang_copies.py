@@ -1,0 +1,121 @@
+"""Patched copies of Cisco's YANG modules; neither netconfd nor libyang loads them as published.
+
+Cisco's license keeps the modules out of this repository, so the copies are made on first use in a cache directory.
+"""
+
+import hashlib
+import os
+import re
+import shutil
+import tempfile
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+from pathlib import Path
+
+from pyang import context, repository, statements, yang_parser
+
+_PREFIX = "Cisco-IOS-XE-"
+_STATUS = re.compile(r"^\s*status (deprecated|current);\n", re.MULTILINE)
+
+# netconfd cannot hold two siblings of one name from different modules: (module, keyword, name, grouping or any).
+_NAME_CLASHES = (
+    ("interfaces", "container", "macsec-option", None),
+    ("interfaces", "container", "negotiation", None),
+    ("switch", "container", "l2protocol-tunnel", None),
+    ("switch", "container", "load-balancing", None),
+    ("bgp", "container", "bgp", "snmp-server-trap-bgp-deprecated-grouping"),
+    ("nhrp", "container", "nhrp", "snmp-server-trap-nhrp-grouping"),
+    ("eigrp", "list", "eigrp", "config-eigrp-interface-summary-address-ipv4-grouping"),
+    ("atm", "container", "ip", "config-interface-atm-grouping"),
+    ("atm", "leaf", "load-interval", "config-interface-atm-grouping"),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class YangModules:
+    """A directory of YANG files, and the modules to load from it with imports first."""
+
+    directory: Path
+    load_order: tuple[str, ...]
+
+
+def find_modules(root: Path) -> YangModules:
+    """Find `load-order.txt` in `root`, and the modules in `root` or in one directory below it."""
+    native = next(iter([*root.glob(f"{_PREFIX}native.yang"), *sorted(root.glob(f"*/{_PREFIX}native.yang"))]), None)
+    order = root / "load-order.txt"
+    if native is None or not order.is_file():
+        raise FileNotFoundError(f"{root} needs load-order.txt and {_PREFIX}native.yang; see docs/howto/conformance.md")
+    return YangModules(native.parent, tuple(order.read_text().split()))
+
+
+def copy_for_netconfd(modules: YangModules) -> YangModules:
+    """Copy the modules without the statements that netconfd cannot load or evaluates wrongly."""
+    # netconfd brings its own revisions of the IETF modules.
+    files = [file for file in sorted(modules.directory.glob("*.yang")) if not file.name.startswith("ietf-")]
+    return YangModules(_copy_once("netconfd", files, _patch_for_netconfd), modules.load_order)
+
+
+def copy_for_libyang(modules: YangModules) -> YangModules:
+    """Copy the modules without `status`: current nodes refer to deprecated ones, which libyang refuses."""
+    files = sorted(modules.directory.glob("*.yang"))
+    return YangModules(_copy_once("libyang", files, lambda text: _STATUS.sub("", text)), modules.load_order)
+
+
+def _copy_once(judge: str, files: list[Path], patch: Callable[[str], str]) -> Path:
+    digest = hashlib.sha256()
+    for file in (Path(__file__), *files):
+        digest.update(file.read_bytes())
+    cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "gitops-ctl" / "yang"
+    target = cache / f"{judge}-{digest.hexdigest()[:16]}"
+    if target.is_dir():
+        return target
+    cache.mkdir(parents=True, exist_ok=True)
+    scratch = Path(tempfile.mkdtemp(dir=cache))
+    try:
+        for file in files:
+            (scratch / file.name).write_text(patch(file.read_text(encoding="utf-8")), encoding="utf-8")
+        scratch.rename(target)
+    except OSError:
+        if not target.is_dir():  # else another process was faster
+            raise
+    finally:
+        shutil.rmtree(scratch, ignore_errors=True)
+    return target
+
+
+def _patch_for_netconfd(text: str) -> str:
+    parser_context = context.Context(repository.FileRepository(use_env=False))
+    module = yang_parser.YangParser().parse(parser_context, "module", text)
+    if module is None:
+        raise ValueError(f"not a YANG module: {text[:80]!r}")
+    return "".join(_write_statement(module, module.arg.removeprefix(_PREFIX), None))
+
+
+def _write_statement(statement: statements.Statement, module: str, grouping: str | None) -> Iterator[str]:
+    keyword = statement.keyword if isinstance(statement.keyword, str) else ":".join(statement.keyword)
+    if keyword == "grouping":
+        grouping = statement.arg
+    if _is_dropped(statement, module, grouping):
+        return
+    yield keyword if statement.arg is None else f"{keyword} {_quote(statement.arg)}"
+    body = [part for child in statement.substmts for part in _write_statement(child, module, grouping)]
+    if (module, grouping, keyword, statement.arg) == ("line", "line-grouping-common", "container", "transport"):
+        body.append("uses transport-input-grouping;\n")  # what the dropped augments of this module add
+    yield f" {{\n{''.join(body)}}}\n" if body else ";\n"
+
+
+def _is_dropped(statement: statements.Statement, module: str, grouping: str | None) -> bool:
+    keyword, parent = statement.keyword, statement.parent
+    if keyword in {"refine", "must", "when", "description"}:
+        return True
+    if keyword == "range":
+        return parent.arg == "decimal64"
+    if keyword == "augment":
+        return module == "line" and parent.keyword == "uses"
+    return any((module, keyword, statement.arg, where) in _NAME_CLASHES for where in (None, grouping))
+
+
+def _quote(argument: str) -> str:
+    if re.fullmatch(r"[\w.:-]+", argument):
+        return argument
+    return ' + "\'" + '.join(f"'{part}'" for part in argument.split("'"))
