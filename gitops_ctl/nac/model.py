@@ -1,0 +1,170 @@
+"""Data with its origin, and the result of resolving a project."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final, NamedTuple
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.documents.pointer import steps_of
+from gitops_ctl.documents.problem import Problem, Severity
+
+SECRET_PLACEHOLDER: Final = "(from secret)"  # noqa: S105
+"""What a resolved configuration holds where the worker inserts a value from a Secret."""
+
+
+class Origin(NamedTuple):
+    """A place in a file. `file` is relative to the checkout; line and column start at 1, and 0 means the whole file."""
+
+    file: str
+    line: int = 0
+    column: int = 0
+
+    def __str__(self) -> str:
+        return f"{self.file}:{self.line}:{self.column}" if self.line else self.file
+
+
+@dataclass(slots=True, eq=False)
+class Node:
+    """A value and where it came from. Devices share nodes, so a node is never modified once it is built.
+
+    Attributes:
+        value: a scalar, a `list[Node]` or a `dict[str, Node]`.
+        layer: the layer that contributed the value, such as `group LEAFS, template underlay`.
+        overrode: the value that this one replaced, which may have replaced another.
+        variables: the variables that a template read to produce the value.
+        is_block: the text is a YAML block scalar, so it starts on the line after `origin`.
+    """
+
+    value: Any
+    origin: Origin
+    layer: str = ""
+    overrode: "Node | None" = None
+    variables: "tuple[tuple[str, Node], ...]" = ()
+    is_block: bool = False
+
+    def replace_value(self, value: Any) -> "Node":
+        """Return a node with the same history and another value."""
+        return Node(value, self.origin, self.layer, self.overrode, self.variables)
+
+    def to_plain(self) -> Any:
+        """Return the value without origins."""
+        value = self.value
+        if type(value) is dict:
+            return {key: member.to_plain() for key, member in value.items()}
+        if type(value) is list:
+            return [item.to_plain() for item in value]
+        return value
+
+    def find_child(self, step: str) -> "Node | None":
+        """Return the member or list item that one step of a JSON pointer names."""
+        child: Node | None = None
+        if type(self.value) is dict:
+            child = self.value.get(step)
+        elif type(self.value) is list and step.isdecimal() and len(step) < 10 and int(step) < len(self.value):
+            child = self.value[int(step)]
+        return child
+
+
+class NacError(Exception):
+    """Input that cannot be resolved. `resolve_project` turns it into a problem."""
+
+    def __init__(
+        self, message: str, origin: Origin, *, code: ErrorCode = ErrorCode.NAC_DATA_INVALID, hint: str = ""
+    ) -> None:
+        super().__init__(message)
+        self.problem = build_problem(message, origin, code=code, hint=hint)
+
+
+def build_problem(
+    message: str,
+    origin: Origin,
+    *,
+    code: ErrorCode = ErrorCode.NAC_DATA_INVALID,
+    hint: str = "",
+    severity: Severity = "error",
+    pointer: str = "",
+) -> Problem:
+    """Build a problem at an origin."""
+    return Problem(code, message, *origin, pointer=pointer, hint=hint, severity=severity)
+
+
+@dataclass(frozen=True, slots=True)
+class SecretReference:
+    """An `!env` or `!vault` value: its pointer into the configuration and its key in the Secret."""
+
+    pointer: str
+    key: str
+    origin: Origin
+
+
+@dataclass(frozen=True, slots=True)
+class CliBlock:
+    """A rendered `cli` template."""
+
+    name: str
+    content: str
+    origin: Origin
+
+
+@dataclass(frozen=True, slots=True)
+class ResolvedDevice:
+    """One managed device.
+
+    Attributes:
+        name: as the data spells it.
+        object_name: the name of its IOSXEConfig and of its CiscoDevice.
+        origin: its entry in `iosxe.devices`.
+        configuration: plain data without nulls, with `SECRET_PLACEHOLDER` at the pointer of each secret.
+        tree: the same data with origins.
+        cli: in the order in which the blocks are sent.
+    """
+
+    name: str
+    object_name: str
+    origin: Origin
+    configuration: JsonObject
+    tree: Node = field(repr=False)
+    secrets: tuple[SecretReference, ...] = ()
+    cli: tuple[CliBlock, ...] = ()
+
+    @property
+    def secret_pointers(self) -> tuple[str, ...]:
+        return tuple(secret.pointer for secret in self.secrets)
+
+    def find_origin(self, pointer: str) -> Origin:
+        """Return the origin of the value at `pointer`, or of the nearest value above it that exists."""
+        node = self.tree
+        for step in steps_of(pointer):
+            child = node.find_child(step)
+            if child is None:
+                break
+            node = child
+        return node.origin
+
+
+@dataclass(frozen=True, slots=True)
+class ResolvedProject:
+    """The result of `resolve_project`. If it has errors, `devices` is incomplete and must not be written.
+
+    Attributes:
+        root: the path that was resolved, relative to the checkout; empty for the checkout itself.
+        skipped: why a device is left out, by name: `managed: false`, or a filter of the module block.
+        input_files: every file that was read, relative to the checkout.
+        model_version: the version of the upstream module that the data is written for.
+    """
+
+    root: str
+    devices: tuple[ResolvedDevice, ...] = ()
+    problems: tuple[Problem, ...] = ()
+    skipped: Mapping[str, str] = field(default_factory=dict)
+    input_files: tuple[str, ...] = ()
+    model_version: str = "1.0.0"
+
+    @property
+    def has_errors(self) -> bool:
+        return any(problem.is_error for problem in self.problems)
+
+    def find_device(self, name: str) -> ResolvedDevice | None:
+        """Return the device with this name in the data, or with this object name."""
+        return next((device for device in self.devices if name in (device.name, device.object_name)), None)
