@@ -121,6 +121,8 @@ class DeviceSpec(OpenPart):
     tls: DeviceTls | None = None
     netconf_port: Port | None = None
     """Left out: 830."""
+    allow_unconfirmed_writes: bool | None = None
+    """Permit configuration writes although the device offers no confirmed commit, so that it cannot roll back by itself."""
     gnoi: Gnoi | None = None
     xe: XeOptions | None = None
     physical_identity: PhysicalIdentity | None = None

@@ -1,16 +1,17 @@
 """Every kind of this product that an API server stores, whatever its group."""
 
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.ciscodevice import CiscoDevice
 from gitops_ctl.api.crd import kind_of
 from gitops_ctl.api.gitops import KINDS
 from gitops_ctl.api.model import Model
-from gitops_ctl.api.names import CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.api.rollout import IOSXESoftwareRollout
 from gitops_ctl.api.softwareupgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.talos import TALOS_KINDS
 from gitops_ctl.api.topologysource import TopologySource
 
-OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP)
+OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP)
 ALL_KINDS: tuple[type[Model], ...] = (
     *KINDS,
     *TALOS_KINDS,
@@ -18,6 +19,7 @@ ALL_KINDS: tuple[type[Model], ...] = (
     CiscoDevice,
     IOSXESoftwareRollout,
     IOSXESoftwareUpgrade,
+    IOSXEConfig,
 )
 """In the order of their definitions."""
 

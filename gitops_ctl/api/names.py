@@ -22,6 +22,15 @@ OPS_GROUP: Final = "ops.cisco.vk"
 """Group of software rollouts and of their leaves (rollouts.md, section 3)."""
 OPS_API_VERSION: Final = f"{OPS_GROUP}/v1alpha1"
 
+CONFIG_GROUP: Final = "config.cisco.vk"
+"""Group of the kind IOSXEConfig."""
+CONFIG_API_VERSION: Final = f"{CONFIG_GROUP}/v1alpha1"
+
+ANNOTATION_ALLOW_MASS_REMOVAL: Final = f"{CONFIG_GROUP}/allow-mass-removal"
+"""On an IOSXEConfig: consent to remove many entries from the device; the value is the digest of the plan."""
+ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-change"
+"""On an IOSXEConfig: consent to change the management path without a confirmed commit; the value is the digest of the plan."""
+
 ANNOTATION_CONFIRM_SWITCH: Final = f"{ICHOR_GROUP}/confirm-kube-proxy-switch"
 """Consent to a switch of kube-proxy; the value is the mode that is agreed to."""
 
@@ -99,6 +108,9 @@ FIELD_MANAGER_TOPOLOGY: Final = "gitops-ctl-topology"
 
 FIELD_MANAGER_ROLLOUT: Final = "gitops-ctl-rollout"
 """Manager of what software rollouts write: campaigns, leaves, locks, the ledger."""
+
+FIELD_MANAGER_CONFIG: Final = "gitops-ctl-config"
+"""Manager of the grant in the status of an IOSXEConfig."""
 
 FIELD_MANAGER_DEVICE_WORKER: Final = "gitops-ctl-device-worker"
 """Manager of what a device worker writes."""

@@ -115,6 +115,10 @@ spec:
                 minimum: 1
                 type: integer
                 description: 'Left out: 830.'
+              allowUnconfirmedWrites:
+                type: boolean
+                description: Permit configuration writes although the device offers no confirmed commit, so that it cannot
+                  roll back by itself.
               gnoi:
                 x-kubernetes-preserve-unknown-fields: true
                 description: gNOI of the device.

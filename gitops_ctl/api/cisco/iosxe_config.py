@@ -1,0 +1,124 @@
+"""The IOSXEConfig kind: the resolved Network as Code configuration of one IOS-XE device."""
+
+from collections.abc import Mapping
+from typing import Annotated, ClassVar, Final, Literal
+
+from pydantic import Field
+
+from gitops_ctl.api import patterns
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_CLI_BLOCKS,
+    MAX_SECRET_REFS,
+    CliBlockName,
+    ConsentType,
+    IOSXEConfigStatus,
+)
+from gitops_ctl.api.fields import ATOMIC, FIXED, DataKey, DnsName, Keyed, ObjectMeta, ShortText, SyncInterval
+from gitops_ctl.api.kind import AGE, Column, CustomKind, condition_column
+from gitops_ctl.api.model import Model, Transition
+from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
+
+MAX_CLI_BLOCK_LENGTH: Final = 64 * 1024
+
+CONFIG_SECRET_TYPE: Final = f"{CONFIG_GROUP}/secret"
+"""The only type of Secret that `secretRefs` may name. A Secret's type is immutable, so no existing Secret can acquire it."""
+
+CONSENT_ANNOTATION_BY_TYPE: Final[Mapping[ConsentType, str]] = {
+    "MassRemoval": ANNOTATION_ALLOW_MASS_REMOVAL,
+    "ManagementChange": ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+}
+
+DriftPolicy = Literal["revert", "report", "pause"]
+
+
+class DeviceRef(Model):
+    """A CiscoDevice in the same namespace."""
+
+    name: DnsName
+
+
+class ConfigSource(Model):
+    """The desired configuration."""
+
+    inline: Annotated[Mapping[str, object], ATOMIC]
+    """The device's resolved `configuration` mapping, with the keys of the Network as Code data model."""
+
+
+class ModelSource(Model):
+    """Origin of the resolved configuration."""
+
+    format: Literal["netascode-iosxe"] = "netascode-iosxe"
+    model_version: ShortText | None = None
+    resolved: Literal[True] = True
+    """Groups, templates, variables and defaults are already expanded; the controller expands nothing."""
+    exporter: ShortText | None = None
+    digest: ShortText | None = None
+    """Digest of the resolver's input."""
+
+
+class ConfigSecretRef(Model):
+    """A value of the configuration that comes from a Secret of type `config.cisco.vk/secret` in the same namespace."""
+
+    pointer: Annotated[str, Field(min_length=1, max_length=512, pattern=patterns.POINTER)]
+    """JSON pointer into `source.inline`."""
+    name: DnsName
+    key: DataKey
+
+
+class CliBlock(Model):
+    """CLI text that is sent once per content and never compared with the device."""
+
+    name: CliBlockName
+    content: Annotated[str, Field(min_length=1, max_length=MAX_CLI_BLOCK_LENGTH)]
+
+
+class IOSXEConfigSpec(Model):
+    """Desired configuration of a device, and how it is enforced."""
+
+    device_ref: Annotated[DeviceRef, FIXED]
+    """Address, host key and credentials come from this device. Immutable."""
+    source: ConfigSource
+    model_source: ModelSource | None = None
+    drift_policy: DriftPolicy = "report"
+    """`revert` applies the configuration and undoes foreign changes, `report` never writes, `pause` makes no contact."""
+    drift_detect_interval: SyncInterval = "5m"
+    """Time between two comparisons with the device."""
+    confirm_timeout_seconds: Annotated[int, Field(ge=120, le=3600)] = 120
+    """The device rolls back a commit that is not confirmed within this time."""
+    write_startup: bool = True
+    """Save the running configuration after a confirmed write."""
+    secret_refs: Annotated[tuple[ConfigSecretRef, ...], Field(max_length=MAX_SECRET_REFS), Keyed("pointer")] = ()
+    cli: Annotated[tuple[CliBlock, ...], Field(max_length=MAX_CLI_BLOCKS), Keyed("name")] = ()
+    """Sent in this order, after the modelled configuration."""
+
+
+class IOSXEConfig(Model):
+    """Configuration of one IOS-XE device. Deleting the object leaves the device as it is."""
+
+    api_version: Literal["config.cisco.vk/v1alpha1"]
+    kind: Literal["IOSXEConfig"]
+    metadata: ObjectMeta
+    spec: IOSXEConfigSpec
+    status: IOSXEConfigStatus = IOSXEConfigStatus()
+
+    cel_transitions: ClassVar[tuple[Transition, ...]] = (
+        Transition("!has(oldSelf.status) || has(self.status)", "the status must not be removed"),
+    )
+    custom_kind: ClassVar[CustomKind] = CustomKind(
+        kind="IOSXEConfig",
+        plural="iosxeconfigs",
+        short_names=("iosxecfg",),
+        group=CONFIG_GROUP,
+        columns=(
+            Column("Device", ".spec.deviceRef.name"),
+            Column("Policy", ".spec.driftPolicy"),
+            Column("Phase", ".status.phase"),
+            Column("Grant", ".status.grant.reason", description="Why the manager does or does not permit a write"),
+            Column("Drift", ".status.drift.total", "integer"),
+            Column("Checked", ".status.lastDeviceCheck", "date"),
+            AGE,
+            Column("Commit", ".status.lastAppliedCommit", priority=1),
+            Column("Mode", ".status.transactionMode", priority=1),
+            condition_column("Message", "Ready", "message", priority=1),
+        ),
+    )
