@@ -292,6 +292,20 @@ spec:
                 maxLength: 35
                 pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
+              deviceRelease:
+                maxLength: 256
+                type: string
+              unsaved:
+                type: boolean
+                description: The last write is in the running configuration, but not yet in the startup configuration.
+              retained:
+                description: The first ten entries that left Git but stay on the device, because they hold configuration of
+                  others.
+                items:
+                  maxLength: 1024
+                  type: string
+                maxItems: 10
+                type: array
               transactionMode:
                 maxLength: 128
                 type: string
@@ -371,6 +385,11 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
+                  lastRepairAt:
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
                   nextRepairAt:
                     format: date-time
                     maxLength: 35
@@ -466,6 +485,7 @@ spec:
                       description: '`Unknown`: the block was sent, but no reply arrived.'
                       enum:
                       - Pending
+                      - Sending
                       - Sent
                       - Failed
                       - Unknown
@@ -652,6 +672,14 @@ spec:
                   message:
                     maxLength: 1000
                     type: string
+                  pointer:
+                    description: JSON pointer of the value that was refused, where it is known.
+                    maxLength: 1024
+                    type: string
+                  secretsVersion:
+                    description: Identifies the versions of the referenced Secrets that were used.
+                    maxLength: 256
+                    type: string
                   at:
                     format: date-time
                     maxLength: 35
@@ -668,7 +696,7 @@ spec:
                 type: string
                 description: The leaves and list entries that this object owns on the device, encoded by the worker.
               attempt:
-                maxLength: 262144
+                maxLength: 524288
                 type: string
                 description: The worker's record of a write in progress; absent otherwise.
             type: object

@@ -27,10 +27,11 @@ from gitops_ctl.api.model import Model
 MAX_DRIFT_ENTRIES: Final = 50
 MAX_DRIFT_VALUE_LENGTH: Final = 128
 MAX_HISTORY_ENTRIES: Final = 10
+MAX_RETAINED_ENTRIES: Final = 10
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
-MAX_ATTEMPT_LENGTH: Final = 256 * 1024
+MAX_ATTEMPT_LENGTH: Final = 512 * 1024
 
 Phase = Literal[
     "Pending",
@@ -128,6 +129,10 @@ class Outcome(Model):
     """`Blocked`: nothing was sent, for a cause that lies with the device, such as being unreachable or locked."""
     reason: Reason = ""
     message: LongText = ""
+    pointer: PathText = ""
+    """JSON pointer of the value that was refused, where it is known."""
+    secrets_version: ShortText = ""
+    """Identifies the versions of the referenced Secrets that were used."""
     at: Timestamp
 
 
@@ -161,6 +166,7 @@ class DriftStatus(Model):
     """The first fifty."""
     repairs: Count = 0
     """Repairs in quick succession; the worker backs off as this grows."""
+    last_repair_at: Timestamp | None = None
     next_repair_at: Timestamp | None = None
 
 
@@ -183,7 +189,7 @@ class CliBlockStatus(Model):
     name: CliBlockName
     digest: Digest
     """Digest of the content that `state` refers to."""
-    state: Literal["Pending", "Sent", "Failed", "Unknown"]
+    state: Literal["Pending", "Sending", "Sent", "Failed", "Unknown"]
     """`Unknown`: the block was sent, but no reply arrived."""
     at: Timestamp | None = None
 
@@ -199,6 +205,11 @@ class IOSXEConfigStatus(Model):
     last_applied_commit: CommitId | None = None
     last_applied_hash: Digest | None = None
     last_device_check: Timestamp | None = None
+    device_release: ShortText | None = None
+    unsaved: bool | None = None
+    """The last write is in the running configuration, but not yet in the startup configuration."""
+    retained: Annotated[tuple[PathText, ...], Field(max_length=MAX_RETAINED_ENTRIES)] = ()
+    """The first ten entries that left Git but stay on the device, because they hold configuration of others."""
     transaction_mode: Reason | None = None
     """How the device is written to, chosen from its NETCONF capabilities."""
     families: Annotated[tuple[FamilyStatus, ...], Field(max_length=128), Keyed("name")] = ()
