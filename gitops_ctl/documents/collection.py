@@ -3,7 +3,7 @@
 Objects are independent: an error holds the object of its document and stops prune, nothing else (gitops.md, section 5.2).
 """
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
@@ -11,6 +11,7 @@ from pathlib import Path
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, Place, load
+from gitops_ctl.documents.nacdata import drop_template_problems
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS
 from gitops_ctl.documents.tree import Selection, TreeFile, select
@@ -36,6 +37,7 @@ class DocumentSet:
         git_only: trust policies and consents; checked, never applied.
         twins: further documents of an identity in other files; errors, unless each is of another Sync.
         units: the Syncs among the documents, when the set was put together by unit.
+        data_files: files with raw Network as Code data.
     """
 
     tree: str
@@ -49,6 +51,7 @@ class DocumentSet:
     git_only: tuple[Document, ...] = ()
     twins: tuple[Document, ...] = ()
     units: Units = field(default_factory=Units)
+    data_files: tuple[str, ...] = ()
 
     @cached_property
     def by_id(self) -> Mapping[ObjectId, Document]:
@@ -120,7 +123,7 @@ def assemble(
     entries: Iterable[TreeFile],
     *,
     path: str,
-    control: Iterable[TreeFile] = (),
+    control: Sequence[TreeFile] = (),
     tree: str = "",
     by_unit: bool = False,
 ) -> DocumentSet:
@@ -140,9 +143,8 @@ def assemble(
         [document for document in found if not _is_git_only(document)] if git_only else found,
         units=units,
     )
-    problems = in_reading_order(
-        in_charts((*selection.problems, *(problem for one in loaded for problem in one.problems), *repeated))
-    )
+    data_files, in_files = _split_data(reader, (*selection.files, *control), loaded)
+    problems = in_reading_order(in_charts((*selection.problems, *in_files, *repeated)))
     return DocumentSet(
         tree=tree,
         path=path,
@@ -157,6 +159,19 @@ def assemble(
         git_only=tuple(git_only),
         twins=twins,
         units=units,
+        data_files=data_files,
+    )
+
+
+def _split_data(
+    reader: FileReader, entries: Sequence[TreeFile], loaded: Sequence[Loaded]
+) -> tuple[tuple[str, ...], list[Problem]]:
+    """The files with raw data, and the problems of all files but their templates."""
+    data_files = tuple(entry.path for entry, one in zip(entries, loaded, strict=True) if one.is_data)
+    by_path = {entry.path: entry for entry in entries} if data_files else {}
+    problems = (problem for one in loaded for problem in one.problems)
+    return data_files, drop_template_problems(
+        problems, data_files=data_files, read=lambda file: reader.read(by_path[file])
     )
 
 

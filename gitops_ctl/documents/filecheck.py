@@ -111,6 +111,7 @@ def _check_file(path: str, checker: UnitChecker, inputs: CheckInputs) -> FileRep
         lines=tuple(document.line for document in applied),
         documents=len(loaded.documents),
         lasts_s=_TRUST_LASTS_S if any(document.id.kind == "TrustPolicy" for document in loaded.documents) else None,
+        is_data=loaded.is_data,
     )
 
 

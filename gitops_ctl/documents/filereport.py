@@ -18,6 +18,7 @@ class Row(NamedTuple):
     nodes: tuple[Node, ...]
     lines: tuple[int, ...]
     documents: int
+    is_data: bool = False
 
 
 class FileReport(NamedTuple):
@@ -30,6 +31,7 @@ class FileReport(NamedTuple):
         lines: where each of them begins.
         documents: how many there are, Git-only ones included.
         lasts_s: how long it may be taken over; None for as long as the bytes are the same.
+        is_data: the file holds raw Network as Code data.
     """
 
     path: str
@@ -39,9 +41,11 @@ class FileReport(NamedTuple):
     lines: tuple[int, ...]
     documents: int
     lasts_s: int | None = None
+    is_data: bool = False
 
     def to_row(self) -> Row:
-        return Row(self.digest, tuple(map(_problem_row, self.problems)), self.nodes, self.lines, self.documents)
+        problems = tuple(map(_problem_row, self.problems))
+        return Row(self.digest, problems, self.nodes, self.lines, self.documents, self.is_data)
 
 
 def report_from(path: str, *, row: Row) -> FileReport:
@@ -51,7 +55,7 @@ def report_from(path: str, *, row: Row) -> FileReport:
         KeyError: it names a code that there is not.
     """
     problems = tuple(_problem(path, one) for one in row.problems) if row.problems else ()
-    return FileReport(path, row.digest, problems, row.nodes, row.lines, row.documents)
+    return FileReport(path, row.digest, problems, row.nodes, row.lines, row.documents, None, row.is_data)
 
 
 def _problem_row(one: Problem) -> _ProblemRow:

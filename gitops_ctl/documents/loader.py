@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.documents.charts import CHART_FILE, RENDER_FIRST
 from gitops_ctl.documents.jsontree import read_json
+from gitops_ctl.documents.nacdata import is_data_file, is_terraform_file
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.positions import locate, scalar_text
 from gitops_ctl.documents.problem import Problem
@@ -154,11 +155,17 @@ class Loaded:
 
     documents: tuple[Document, ...]
     problems: tuple[Problem, ...]
+    is_data: bool = False
+    """The file holds raw Network as Code data, and so no documents."""
 
 
 def load(data: bytes, *, file: str, blob: str = "", limits: LoadLimits | None = None) -> Loaded:
     """Read one file; never raises."""
     limits = limits or LoadLimits()
+    if not data.startswith(_LFS) and is_data_file(file, data):
+        return Loaded((), (), is_data=True)
+    if is_terraform_file(file, data):
+        return Loaded((), ())
     refusal = _refusal(data, file=file, limits=limits)
     if refusal is not None:
         return Loaded((), (refusal,))

@@ -9,11 +9,14 @@ from gitops_ctl.documents.pointer import pointer_of, steps_of
 
 _KINDS: Final = ("Secret", "SecretList")
 _VALUES: Final = ("data", "stringData")
+_DEVICE_CONFIGURATION: Final = ("/spec/source/inline/", "/spec/cli/")
+"""Secrets of devices have names such as `key` and `name`, which only the mapping tables tell from others."""
 
 
 def is_sensitive(tree: JsonObject, pointer: str) -> bool:
     """True for values of a Secret, and below names that say that they hold one; also `value` beside such a `name`."""
-    if text_at(tree, "kind") in _KINDS:
+    kind = text_at(tree, "kind")
+    if kind in _KINDS or (kind == "IOSXEConfig" and pointer.startswith(_DEVICE_CONFIGURATION)):
         return True
     node: JsonValue = tree
     for step in steps_of(pointer):
