@@ -89,7 +89,7 @@ class Executor:
             chassis=leaf.admission.physical_identity if leaf.admission is not None else "",
             maintenance=_Maintenance(self._equipment, place),
             opening=opening,
-            problem=material.problem if is_bound_to else _OTHER_GENERATION,
+            problem=material.gnoi_problem if is_bound_to else _OTHER_GENERATION,
             turn=place.turn,
         )
 

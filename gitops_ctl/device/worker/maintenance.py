@@ -12,8 +12,8 @@ from typing import Final
 from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.errors import Conflict
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
+from gitops_ctl.core.errors import BlockedError, Conflict
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, object_at, text_at
 from gitops_ctl.device.worker.place import Equipment, Place
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device, LeaseRef, MaintenanceSession, OperationRef, device_of
@@ -25,6 +25,11 @@ from gitops_ctl.kube.lease import micro_time
 DURATION_S: Final = 24 * 3600
 """Of the Lease; renewed when a third of it is over."""
 PURPOSE: Final = "SoftwareMutation"
+_NO_REQUEST: Final[JsonObject] = {f"{names.MAINTENANCE}{member}": None for member in names.MAINTENANCE_MEMBERS}
+
+
+class LeaseUnavailable(BlockedError):
+    """The mutation Lease of a device cannot be taken now."""
 
 
 async def ask(equipment: Equipment, place: Place, leaf: Leaf) -> MaintenanceSession | None:
@@ -67,31 +72,80 @@ async def let_go(equipment: Equipment, place: Place, leaf: Leaf) -> None:
     Raises:
         GitopsError: the Lease cannot be read or written.
     """
-    lease = await _lease_of(equipment, place)
-    if lease is not None and text_at(lease, "spec", "holderIdentity") == holder_of(leaf):
-        await _release(equipment, lease)
+    await _release_if_held(equipment, place, holder_of(leaf))
 
 
-async def let_go_of_forgotten(equipment: Equipment, place: Place) -> None:
-    """Give the Lease back when its leaf is gone, or the Node would stay guarded.  Nothing is read while the manager finds nothing wrong.
+async def let_go_of_forgotten(equipment: Equipment, place: Place) -> float | None:
+    """Give the Lease back when its holder is gone, or the Node would stay guarded.  Nothing is read while the manager finds nothing wrong.
+
+    Returns:
+        Seconds until the hold of a configuration write expires, if there is one.
 
     Raises:
         GitopsError: as of `let_go`.
     """
     device = place.device
     if device is None or device.lock is not None or device.retired is not None or equipment.read_only:
-        return
+        return None
     if is_true(device.status, names.MAINTENANCE_READY):
-        return
+        return None
     lease = await _lease_of(equipment, place)
-    if lease is not None and await _is_forgotten(equipment, lease, text_at(lease, "spec", "holderIdentity")):
+    if lease is None:
+        return None
+    holder = text_at(lease, "spec", "holderIdentity")
+    if await _is_forgotten(equipment, lease, holder):
+        await _release(equipment, lease)
+        return None
+    return _seconds_left(lease, now=equipment.clock.wall()) if holder.startswith(names.HOLDER_WRITE) else None
+
+
+async def hold_for_write(equipment: Equipment, place: Place, *, uid: str, duration_s: int) -> None:
+    """Take or renew the Lease for a configuration write of the object with this UID.
+
+    Unlike the hold of an upgrade, this one expires: `duration_s` must outlast the device's rollback timer.
+
+    Raises:
+        LeaseUnavailable: the Lease does not exist yet, or has another holder.
+        GitopsError: it cannot be read or written.
+    """
+    lease = await _lease_of(equipment, place)
+    if lease is None:
+        raise LeaseUnavailable("the manager has not created the device's mutation Lease yet")
+    own, holder = f"{names.HOLDER_WRITE}{uid}", text_at(lease, "spec", "holderIdentity")
+    if holder not in ("", own) and not await _is_forgotten(equipment, lease, holder):
+        raise LeaseUnavailable(f"the device's mutation Lease is held by {holder}")
+    at = micro_time(equipment.clock.wall())
+    spec: dict[str, JsonValue] = {"holderIdentity": own, "leaseDurationSeconds": duration_s, "renewTime": at}
+    if holder != own:
+        spec["acquireTime"] = at
+    await _write(equipment, lease, annotations=_NO_REQUEST, spec=spec)
+
+
+async def release_after_write(equipment: Equipment, place: Place, *, uid: str) -> None:
+    """Release the Lease if the object with this UID holds it.
+
+    Raises:
+        GitopsError: the Lease cannot be read or written.
+    """
+    await _release_if_held(equipment, place, f"{names.HOLDER_WRITE}{uid}")
+
+
+async def _release_if_held(equipment: Equipment, place: Place, holder: str) -> None:
+    lease = await _lease_of(equipment, place)
+    if lease is not None and text_at(lease, "spec", "holderIdentity") == holder:
         await _release(equipment, lease)
 
 
+def _seconds_left(lease: JsonObject, *, now: datetime) -> float | None:
+    """Return the time until the hold expires; None for one without a renewal time, which no worker wrote."""
+    renewed = moment_at(object_at(lease, "spec"), "renewTime")
+    duration_s = int_at(lease, "spec", "leaseDurationSeconds")
+    return None if renewed is None else duration_s - (now - renewed).total_seconds()
+
+
 async def _release(equipment: Equipment, lease: JsonObject) -> None:
-    request: dict[str, JsonValue] = {f"{names.MAINTENANCE}{member}": None for member in names.MAINTENANCE_MEMBERS}
     spec: JsonObject = {"holderIdentity": None, "acquireTime": None, "renewTime": None}
-    await _write(equipment, lease, annotations=request, spec=spec)
+    await _write(equipment, lease, annotations=_NO_REQUEST, spec=spec)
 
 
 def holder_of(leaf: Leaf) -> str:
@@ -161,7 +215,10 @@ async def _hold(equipment: Equipment, lease: JsonObject, leaf: Leaf, *, tokens: 
 
 
 async def _is_forgotten(equipment: Equipment, lease: JsonObject, holder: str) -> bool:
-    """Whether the leaf that holds the Lease is gone: it was deleted before its worker could let go."""
+    """Whether the holder is gone: a leaf that was deleted before its worker could let go, or a configuration write that expired."""
+    if holder.startswith(names.HOLDER_WRITE):
+        left_s = _seconds_left(lease, now=equipment.clock.wall())
+        return left_s is not None and left_s <= 0
     asked = texts_at(lease, "metadata", "annotations")
     namespace, name, uid = (
         asked.get(f"{names.MAINTENANCE}operation-{one}", "") for one in ("namespace", "name", "uid")

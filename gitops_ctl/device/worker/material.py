@@ -17,6 +17,7 @@ from gitops_ctl.fleet.revision import DeviceSecrets, secrets_of, worker_revision
 NETCONF_PORT = 830
 DRIVER = "XE"
 _LONGEST = 256
+_TLS_UNCONFIGURED = "gNOI over TLS needs spec.gnoi.tls.secretRef, a Secret with ca.crt"
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +29,8 @@ class Material:
         versions: resourceVersions of the Secrets, empty where there is none.
         endpoint: NETCONF; None when it cannot be used.
         target: gNOI; None when it cannot be used.
-        problem: why not all of it can be used, for people; empty when it can.
+        problem: why not all of it can be used, for people; empty when it can. A device without `spec.gnoi` has none
+            for lack of gNOI: only upgrades need it.
     """
 
     revision: str
@@ -38,6 +40,11 @@ class Material:
     problem: str = ""
     made_for: tuple[str, int] = ("", 0)
     """UID and generation of the device that address and ports are from."""
+
+    @property
+    def gnoi_problem(self) -> str:
+        """Why `target` is None; empty when it is not."""
+        return self.problem or ("" if self.target is not None else _TLS_UNCONFIGURED)
 
 
 def material_of(device: Device, secrets: Mapping[str, SecretSeen | None], *, template_digest: str) -> Material:
@@ -87,7 +94,7 @@ def _target(
         if transport == "plaintext":
             return GnoiTarget(address, port), ""
         if tls is None:
-            return None, "gNOI over TLS needs spec.gnoi.tls.secretRef, a Secret with ca.crt"
+            return None, _TLS_UNCONFIGURED if gnoi else ""
         login = endpoint.login if endpoint is not None else None
         return GnoiTarget(address, port, tls=tls_material(tls), login=login), ""
     except GitopsError as error:

@@ -68,6 +68,15 @@ class NetworkRoom:
         """One for each device that is worked for."""
         return [unit.place for unit in self._units.values()]
 
+    @property
+    def equipment(self) -> Equipment:
+        """The clients and settings of this plane."""
+        return self._equipment
+
+    def find_place(self, key: NamespacedName) -> Place | None:
+        """Return the state of that CiscoDevice, or None if it does not exist."""
+        return self._place(key) if key in self._informers[DEVICE].cache else None
+
     async def run(self) -> None:
         """Work until `stop`."""
         async with running(*self._informers.values()):

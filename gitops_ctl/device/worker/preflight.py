@@ -163,7 +163,7 @@ class Preflights:
 
     async def _verified(self, material: Material) -> str:
         if material.target is None:
-            raise GnoiUnavailable(material.problem, subject=str(self._place.key))
+            raise GnoiUnavailable(material.gnoi_problem, subject=str(self._place.key))
         async with self._equipment.gnoi.session(material.target) as session:
             return (await session.verify()).version
 

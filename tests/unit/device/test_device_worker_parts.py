@@ -151,7 +151,7 @@ def test_the_revision_follows_the_versions_of_the_secrets_and_the_template():
         ({"driver": "NXOS"}, "driver NXOS is not supported"),
         ({"credentialSecretRef": {}}, "spec.credentialSecretRef names no Secret"),
         ({"gnoi": {"transportSecurity": "tls"}}, "gNOI over TLS needs spec.gnoi.tls.secretRef"),
-        ({}, "gNOI over TLS needs spec.gnoi.tls.secretRef"),
+        ({"gnoi": {"port": 9339}}, "gNOI over TLS needs spec.gnoi.tls.secretRef"),
         ({"gnoi": {"tls": {"secretRef": {"name": "login"}}}}, "GnoiMaterialInvalid: "),
         ({"credentialSecretRef": {"name": "absent"}}, "Secret absent does not exist"),
     ],
@@ -164,6 +164,13 @@ def test_what_cannot_be_used_is_named_and_opens_nothing(spec: Any, problem: str)
     assert material.target is None
     assert material.problem.startswith(problem)
     assert "hidden" not in f"{material.problem} {a_secret()!r}"
+
+
+def test_a_device_without_gnoi_is_usable_and_only_upgrades_miss_it():
+    material = material_of(device_of(device()), {"login": a_secret()}, template_digest=DIGEST)
+    assert (material.problem, material.target) == ("", None)
+    assert material.endpoint is not None
+    assert "spec.gnoi.tls.secretRef" in material.gnoi_problem
 
 
 def test_plaintext_carries_no_login_and_has_its_own_port():
