@@ -59,6 +59,20 @@ class NetconfSession:
         """How messages call the device."""
         return self._session.endpoint.name
 
+    @property
+    def id(self) -> int:
+        """The session id of the hello, by which the device names the holder of a lock; 0 if it is no number."""
+        text = str(self._session.id or "").strip()
+        return int(text) if text.isdecimal() and len(text) <= 10 else 0
+
+    @property
+    def limits(self) -> Limits:
+        return self._limits
+
+    @property
+    def login_secrets(self) -> tuple[str, ...]:
+        return self._session.endpoint.login.secrets
+
     def offers(self, module: str) -> bool:
         """Whether the device names this YANG module, or this capability, in its hello."""
         return any(entry.partition("?")[0] == module for entry in self.capabilities)
@@ -81,8 +95,10 @@ class NetconfSession:
         etree.SubElement(etree.SubElement(operation, f"{BASE}source"), f"{BASE}{store}")
         return await self._read(operation, trees)
 
-    async def call(self, operation: etree._Element, *, timeout_s: float | None = None) -> Reply:
-        """Any operation, sent once.
+    async def call(
+        self, operation: etree._Element, *, timeout_s: float | None = None, secrets: tuple[str, ...] | None = None
+    ) -> Reply:
+        """Any operation, sent once. With `secrets` the reply is verbatim, and they are redacted from its errors.
 
         Raises:
             Unavailable: it was not sent.
@@ -92,7 +108,7 @@ class NetconfSession:
         """
         limit = timeout_s or self._limits.rpc_s
         lost = ReplyLost(f"no reply within {limit:g} s", code=ErrorCode.NETCONF_REPLY_LOST, subject=self.name)
-        call = lambda: self._session.call(operation, timeout_s=limit)  # noqa: E731  it is run elsewhere
+        call = lambda: self._session.call(operation, timeout_s=limit, secrets=secrets)  # noqa: E731  it is run elsewhere
         return await self._owner.run(call, limit_s=limit + self._limits.close_s + self._limits.margin_s, late=lost)
 
     async def _read(self, operation: etree._Element, trees: tuple[etree._Element, ...]) -> Reply:

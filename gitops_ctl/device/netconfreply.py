@@ -7,6 +7,7 @@ no errors.  A reply without data, `ok` or error proves nothing: a session that d
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Final
+from xml.sax.saxutils import escape
 
 from lxml import etree
 
@@ -18,8 +19,14 @@ BASE: Final = "{urn:ietf:params:xml:ns:netconf:base:1.0}"
 _MOST_ERRORS: Final = 32
 _LONGEST_TEXT: Final = 500
 _SHORTEST: Final = 6
-_TOLD: Final = ("error-message", "error-path", "error-tag", "error-type", "bad-command", "parser-response")
-"""Members of an error, which are texts for people."""
+_LONGEST_REDACTED: Final = 100_000
+_STANDARD_WORDS: Final = frozenset(
+    "transport rpc protocol application error warning in-use invalid-value too-big missing-attribute bad-attribute "  # noqa: SIM905
+    "unknown-attribute missing-element bad-element unknown-element unknown-namespace access-denied lock-denied "
+    "resource-denied rollback-failed data-exists data-missing operation-not-supported operation-failed "
+    "partial-operation malformed-message".split()
+)
+"""Types, severities and tags of RFC 6241. Callers decide by them, so a short secret must not garble them."""
 
 
 class AnswerUnusable(BlockedError):
@@ -39,6 +46,8 @@ class RpcError:
     message: str
     bad_commands: tuple[str, ...] = ()
     """`command: answer` of the device's command parser."""
+    session_id: int = 0
+    """The NETCONF session that holds a lock; 0 if the device names none."""
 
     def __str__(self) -> str:
         words = [self.tag, self.message, f"at {self.path}" if self.path else "", *self.bad_commands]
@@ -63,41 +72,45 @@ class Reply:
     has_data: bool
     ok: bool
     warnings: tuple[RpcError, ...]
+    output: tuple[etree._Element, ...] = ()
+    """Output leaves of an RPC, not redacted; only in a verbatim reply."""
 
 
-def read_reply(text: str, *, subject: str = "", known: tuple[str, ...] = ()) -> Reply:
+def read_reply(text: str, *, subject: str = "", known: tuple[str, ...] = (), verbatim: bool = False) -> Reply:
     """What the reply says.
 
     Args:
         known: secrets that are taken out of its texts wherever they stand, because names and states of a device are shown to people.
+        verbatim: redact errors only. Configuration that is compared must stay as the device sent it.
 
     Raises:
         NetconfRefused: it holds errors.
         AnswerUnusable: it is not XML, not a reply, or empty.
     """
     root = parse_xml(text, subject=subject)
-    _hide(root, known)
     if root.tag != f"{BASE}rpc-reply":
         raise AnswerUnusable(f"the answer is no rpc-reply but {etree.QName(root).localname}", subject=subject)
-    told = tuple(_error(element) for element in list(root.iterfind(f"{BASE}rpc-error"))[:_MOST_ERRORS])
+    told = tuple(_error(element, known) for element in list(root.iterfind(f"{BASE}rpc-error"))[:_MOST_ERRORS])
     errors = tuple(error for error in told if error.severity != "warning")
     if errors:
         raise NetconfRefused(errors, subject=subject)
     data = root.find(f"{BASE}data")
     ok = root.find(f"{BASE}ok") is not None
-    if data is None and not ok:
+    output = tuple(child for child in root if not child.tag.startswith(BASE)) if verbatim else ()
+    if data is None and not ok and not output:
         raise AnswerUnusable("the reply is empty: it has neither data nor ok nor an error", subject=subject)
+    if not verbatim:
+        _hide(root, known)
     trees = tuple(data) if data is not None else ()
-    return Reply(trees, has_data=data is not None, ok=ok, warnings=told)
+    return Reply(trees, has_data=data is not None, ok=ok, warnings=told, output=output)
 
 
 def _hide(root: etree._Element, known: tuple[str, ...]) -> None:
-    """Short secrets would take ordinary data with them; of those only the texts for people are cleaned."""
+    """Redact secrets in data, except short ones, which would take ordinary data with them."""
     for element in root.iter() if known else ():
         text = element.text or ""
-        is_told = etree.QName(element).localname in _TOLD
         for value in known:
-            if value in text and (is_told or len(value) >= _SHORTEST):
+            if value in text and len(value) >= _SHORTEST:
                 text = element.text = text.replace(value, REDACTED)
 
 
@@ -119,22 +132,41 @@ def parse_xml(text: str, *, subject: str = "") -> etree._Element:
     return root
 
 
-def _error(element: etree._Element) -> RpcError:
+def redact_device_text(text: str | None, known: tuple[str, ...]) -> str:
+    """Return one bounded line without secrets: devices repeat the command that they refuse."""
+    if not text:
+        return ""
+    spellings = tuple(spelling for value in known for spelling in _list_spellings(value))
+    # Redact before shortening, or the cut could leave the first half of a secret.
+    return " ".join(redact_text(text[:_LONGEST_REDACTED], known=spellings).split())[:_LONGEST_TEXT]
+
+
+def _list_spellings(secret: str) -> set[str]:
+    """A device may escape a value once more, fold its white space, or quote one line of it."""
+    plain = {secret, " ".join(secret.split()), *(line.strip() for line in secret.splitlines())}
+    quotes: tuple[dict[str, str], ...] = ({}, {'"': "&quot;"}, {'"': "&quot;", "'": "&apos;"})
+    return plain | {escape(value, entities) for value in plain for entities in quotes}
+
+
+def _error(element: etree._Element, known: tuple[str, ...]) -> RpcError:
     def member(name: str) -> str:
-        return _shown(element.findtext(f"{BASE}error-{name}"))
+        text = (element.findtext(f"{BASE}error-{name}") or "").strip()
+        is_standard = name in ("type", "tag", "severity") and text in _STANDARD_WORDS
+        return text if is_standard else redact_device_text(text, known)
 
-    severity = member("severity") or "error"
-    info = element.find(f"{BASE}error-info")
-    commands = tuple(_bad_commands(info)) if info is not None else ()
-    return RpcError(member("type"), member("tag"), severity, member("path"), member("message"), commands)
+    holder = (element.findtext(f"{BASE}error-info/{{*}}session-id") or "").strip()
+    return RpcError(
+        member("type"),
+        member("tag"),
+        member("severity") or "error",
+        member("path"),
+        member("message"),
+        tuple(_bad_commands(element, known)),
+        int(holder) if holder.isdecimal() and len(holder) <= 10 else 0,
+    )
 
 
-def _bad_commands(info: etree._Element) -> Iterator[str]:
-    for entry in info.iter("{*}bad-cli"):
-        parts = (_shown(entry.findtext(f"{{*}}{name}")) for name in ("bad-command", "parser-response"))
-        yield ": ".join(part for part in parts if part)
-
-
-def _shown(text: str | None) -> str:
-    """One line, bounded, without what looks like a credential: devices repeat the command that they refuse."""
-    return redact_text(" ".join((text or "").split())[:_LONGEST_TEXT])
+def _bad_commands(error: etree._Element, known: tuple[str, ...]) -> Iterator[str]:
+    for entry in error.iter("{*}bad-cli"):
+        texts = (entry.findtext(f"{{*}}{name}") for name in ("bad-command", "parser-response"))
+        yield ": ".join(part for text in texts if (part := redact_device_text(text, known)))

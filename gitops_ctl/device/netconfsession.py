@@ -109,10 +109,10 @@ class PinnedSession(SSHSession):
         except BaseException:
             self.hang_up()
             raise
-        return frozenset(self.server_capabilities)
+        return frozenset(entry.strip() for entry in self.server_capabilities)
 
-    def call(self, operation: etree._Element, *, timeout_s: float) -> Reply:
-        """One request and its reply.
+    def call(self, operation: etree._Element, *, timeout_s: float, secrets: tuple[str, ...] | None = None) -> Reply:
+        """One request and its reply. With `secrets` the reply is verbatim, and they are redacted from its errors.
 
         Raises:
             ReplyLost: sent, and no usable end of it was seen; the session is over.
@@ -131,7 +131,8 @@ class PinnedSession(SSHSession):
             # Whatever the reading thread ended with comes out here.
             self.hang_up()
             raise self._lost(_told(error, known=self.endpoint.login.secrets)) from error
-        return read_reply(raw.xml, subject=self.endpoint.name, known=self.endpoint.login.secrets)
+        known = (*self.endpoint.login.secrets, *(secrets or ()))
+        return read_reply(raw.xml, subject=self.endpoint.name, known=known, verbatim=secrets is not None)
 
     def end(self) -> None:
         """Say goodbye when nothing went wrong, and be gone in either case; never raises."""
