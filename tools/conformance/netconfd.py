@@ -5,6 +5,7 @@ import os
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 import time
 from collections.abc import Callable
@@ -26,6 +27,7 @@ LIMITS = Limits(tcp_s=30, hello_s=60, rpc_s=120, close_s=10)
 """Long enough for large edits on a busy machine."""
 
 _START_TIMEOUT_S = 180
+_SUBSYSTEM = Path(__file__).with_name("netconfd_subsystem.py")
 _REMOVE_NATIVE = f'<native xmlns="{NATIVE_NAMESPACE}" xmlns:nc="{BASE_NAMESPACE}" nc:operation="remove"/>'
 
 
@@ -126,7 +128,8 @@ class Netconfd:
             f"ListenAddress {LOOPBACK}:{self._port}\nHostKey {self._directory}/host\nPidFile none\nStrictModes no\n"
             f"AuthorizedKeysFile {self._directory}/user.pub\nPasswordAuthentication no\nUsePAM no\nSetEnv SHLVL=2\n"
             "KbdInteractiveAuthentication no\nPermitRootLogin prohibit-password\n"
-            f"Subsystem netconf {_find_program('netconf-subsystem')} --ncxserver-sockname={self._port}@{self._socket}\n"
+            f"Subsystem netconf {sys.executable} -I -S {_SUBSYSTEM} {self._directory}/netconfd.log "
+            f"{_find_program('netconf-subsystem')} --ncxserver-sockname={self._port}@{self._socket}\n"
         )
         self._start("sshd", ["-D", "-e", "-f", str(config)], self._is_listening)
 
