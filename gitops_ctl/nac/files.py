@@ -13,6 +13,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.nac.model import NacError, Origin
 
 MAX_FILE_BYTES: Final = 16 * 2**20
+_NEVER_LISTED: Final = (".git", ".terraform")
 
 
 class ProjectFiles(Protocol):
@@ -62,7 +63,8 @@ class DirectoryFiles:
 
     def _locate(self, path: str) -> Path:
         target = Path(os.path.realpath(self.checkout / path))
-        if not target.is_relative_to(self.checkout):
+        # .git is not part of the checkout, and its config can hold a token.
+        if not target.is_relative_to(self.checkout) or ".git" in target.relative_to(self.checkout).parts:
             hint = "put the file itself into the checkout"
             raise NacError("the path leads out of the checkout", Origin(path), hint=hint)
         return target
@@ -95,6 +97,28 @@ class ListedFiles:
         return self._read(path)
 
 
+class RecordingFiles:
+    """Remembers which files were read, and reads each once."""
+
+    def __init__(self, files: ProjectFiles) -> None:
+        self._files = files
+        self.contents: dict[str, bytes] = {}
+
+    def is_file(self, path: str) -> bool:
+        return self._files.is_file(path)
+
+    def is_directory(self, path: str) -> bool:
+        return self._files.is_directory(path)
+
+    def list_directory(self, path: str) -> list[str]:
+        return self._files.list_directory(path)
+
+    def read_file(self, path: str) -> bytes:
+        if path not in self.contents:
+            self.contents[path] = self._files.read_file(path)
+        return self.contents[path]
+
+
 def join_path(base: str, relative: str, origin: Origin) -> str:
     """Join a path from user data to a directory. `origin` is where the path is written."""
     path = posixpath.normpath(posixpath.join(base, relative.replace("\\", "/")))
@@ -102,6 +126,18 @@ def join_path(base: str, relative: str, origin: Origin) -> str:
         hint = "use a relative path that stays inside the repository"
         raise NacError(f"the path {relative!r} leads out of the checkout", origin, hint=hint)
     return "" if path == "." else path
+
+
+def list_files(files: ProjectFiles, directory: str, *, hidden: bool = True) -> list[str]:
+    """Return the files at any depth below a directory, sorted by path. `hidden` includes names that start with a dot."""
+    found: list[str] = []
+    pending = [directory]
+    while pending:
+        for path in files.list_directory(pending.pop()):
+            name = posixpath.basename(path)
+            if name not in _NEVER_LISTED and (hidden or not name.startswith(".")):
+                (pending if files.is_directory(path) else found).append(path)
+    return sorted(found)
 
 
 def read_text(files: ProjectFiles, path: str) -> str:

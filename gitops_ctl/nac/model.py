@@ -1,8 +1,8 @@
 """Data with its origin, and the result of resolving a project."""
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonObject
@@ -11,6 +11,9 @@ from gitops_ctl.documents.problem import Problem, Severity
 
 SECRET_PLACEHOLDER: Final = "(from secret)"  # noqa: S105
 """What a resolved configuration holds where the worker inserts a value from a Secret."""
+
+FindModelType: TypeAlias = Callable[[tuple[str, ...]], type | None]
+"""Returns `dict` or `list` if the data model has one at these keys below `configuration`, else None."""
 
 
 class Origin(NamedTuple):

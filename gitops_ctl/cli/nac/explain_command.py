@@ -1,0 +1,122 @@
+"""`gitops-ctl nac explain`."""
+
+import difflib
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import click
+
+from gitops_ctl.cli.nac.options import find_checkout, load_project, path_argument, select_device, show_path
+from gitops_ctl.cli.output import Format, Result, Table, say, write_result
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.documents.pointer import pointer_of, steps_of
+from gitops_ctl.iosxe.validation.secrets import find_secret_leaves
+from gitops_ctl.nac.model import Node, ResolvedDevice
+from gitops_ctl.nac.secrets import describe_secrets, find_secret_key
+
+
+@click.command("explain")
+@path_argument
+@click.argument("pointer")
+@click.option("--device", required=True, metavar="NAME", help="The device whose configuration is explained.")
+@click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Form of output.")
+def command(path: Path, pointer: str, device: str, output: str | None) -> None:
+    """Name the file, line and layer that produced a value, and what it overrode.
+
+    POINTER is a JSON pointer into the device's configuration, such as /vlan/vlans/0/name. A step such as id=10 selects
+    a list item by a member. For a mapping or a list, every value below it is explained.
+    """
+    resolved = select_device(load_project(path, validate=False), device)
+    checkout = find_checkout(path)
+    secret = {leaf.pointer for leaf in find_secret_leaves(resolved.configuration)}
+    values = [
+        {"pointer": found, **_describe_history(node, checkout, is_secret=found in secret)}
+        for found, node in _list_leaves(*_find_node(resolved, pointer))
+    ]
+    if output is not None:
+        data: dict[str, Any] = {"device": resolved.name, "values": values}
+        write_result(Result("NacExplain", data, Table((), ())), form=Format(output))
+        return
+    for value in values:
+        say(f"{value['pointer']}: {_format_value(value)}", *_format_origin(value, "  set by "))
+        for earlier in value["overrode"]:
+            say(*_format_origin(earlier, f"  overrode {_format_value(earlier)} from "))
+
+
+def _find_node(device: ResolvedDevice, pointer: str) -> tuple[str, Node]:
+    node, found = device.tree, ""
+    # /vlan/vlans/0 is the standard form; vlan.vlans[0] is what people type too.
+    steps = (
+        steps_of("/" + pointer.strip("/")) if "/" in pointer else pointer.replace("[", ".").replace("]", "").split(".")
+    )
+    for written in filter(None, steps):
+        step = _select_item(node, written)
+        child = node.find_child(step)
+        if child is None or child.value is None:
+            message = f"the configuration of {device.name} has no {found}{pointer_of([written])}"
+            raise NotFound(message, hint=_suggest_step(node, written))
+        node, found = child, found + pointer_of([step])
+    return found, node
+
+
+def _select_item(node: Node, step: str) -> str:
+    key, equals, wanted = step.partition("=")
+    if equals and type(node.value) is list:
+        for index, item in enumerate(node.value):
+            if (member := item.find_child(key)) is not None and str(member.value) == wanted:
+                return str(index)
+    return step
+
+
+def _suggest_step(node: Node, step: str) -> str:
+    if type(node.value) is list:
+        return f"the list has {len(node.value)} items; give an index from 0, or a member such as id=10"
+    if type(node.value) is not dict:
+        return "end the pointer one step earlier"
+    close = difflib.get_close_matches(step, node.value, n=1)
+    return f"did you mean {close[0]}?" if close else f"the keys there are: {', '.join(sorted(node.value))}"
+
+
+def _list_leaves(pointer: str, node: Node) -> Iterator[tuple[str, Node]]:
+    if node.value and type(node.value) in (dict, list):
+        for step, child in node.value.items() if type(node.value) is dict else enumerate(node.value):
+            yield from _list_leaves(pointer + pointer_of([step]), child)
+    elif node.value is not None:
+        yield pointer, node
+
+
+def _describe_place(node: Node, checkout: Path) -> dict[str, Any]:
+    return {"file": show_path(checkout, node.origin.file), "line": node.origin.line, "column": node.origin.column}
+
+
+def _describe_node(node: Node, checkout: Path, *, is_secret: bool) -> dict[str, Any]:
+    value = node.to_plain()
+    if is_secret and not (isinstance(value, str) and find_secret_key(value)):
+        value = "(redacted)"
+    return {
+        "value": describe_secrets(value) if isinstance(value, str) else value,
+        "layer": node.layer,
+        **_describe_place(node, checkout),
+        "variables": [{"name": name, **_describe_place(one, checkout)} for name, one in dict(node.variables).items()],
+    }
+
+
+def _describe_history(node: Node, checkout: Path, *, is_secret: bool) -> dict[str, Any]:
+    overrode = []
+    earlier = node.overrode
+    while earlier is not None:
+        overrode.append(_describe_node(earlier, checkout, is_secret=is_secret))
+        earlier = earlier.overrode
+    return {**_describe_node(node, checkout, is_secret=is_secret), "overrode": overrode}
+
+
+def _format_value(entry: dict[str, Any]) -> str:
+    return json.dumps(entry["value"], ensure_ascii=False)
+
+
+def _format_origin(entry: dict[str, Any], lead: str) -> Iterator[str]:
+    yield "{lead}{layer} at {file}:{line}:{column}".format(lead=lead, **entry)
+    for variable in entry["variables"]:
+        yield "    with the variable {name} from {file}:{line}:{column}".format(**variable)

@@ -1,0 +1,103 @@
+"""What the nac commands share: the PATH argument, loading a project, and choosing a device."""
+
+import difflib
+import gc
+import os
+import sys
+from collections.abc import Iterable
+from dataclasses import replace
+from pathlib import Path
+from typing import Final
+
+import click
+
+from gitops_ctl.cli.output import clean, say
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.worktree import is_root, repository_root
+from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
+from gitops_ctl.iosxe.validation.project import validate_project
+from gitops_ctl.nac.files import DirectoryFiles, ProjectFiles
+from gitops_ctl.nac.model import ResolvedDevice, ResolvedProject
+from gitops_ctl.nac.resolve import resolve_project
+
+MAX_SHOWN_PROBLEMS: Final = 100
+
+path_argument = click.argument("path", type=click.Path(exists=True, path_type=Path))
+
+
+def find_model_type(path: tuple[str, ...]) -> type | None:
+    """Return `list` or `dict` if the mapping tables have one at these keys."""
+    if path[0] not in list_table_keys():
+        return None
+    shape = load_table(path[0]).shape
+    for key in path[1:]:
+        if key not in shape.children:
+            return None
+        shape = shape.children[key]
+    return list if "mappings" in shape.kinds else dict if "mapping" in shape.kinds else None
+
+
+def resolve_files(files: ProjectFiles, root: str) -> ResolvedProject:
+    """Resolve a project against the IOS-XE model. Every command uses this, so that all agree on the result."""
+    # The nodes form no cycles, and looking for some takes a third of the time of a large project.
+    was_enabled = gc.isenabled()
+    gc.disable()
+    try:
+        return resolve_project(files, root, find_type=find_model_type)
+    finally:
+        if was_enabled:
+            gc.enable()
+
+
+def find_checkout(path: Path) -> Path:
+    """Return the directory that the resolver may read: the repository, or outside of one, the project itself."""
+    checkout = repository_root(path)
+    return checkout.parent if checkout.name == "data" and not is_root(checkout) else checkout
+
+
+def load_project(path: Path, *, validate: bool = True) -> ResolvedProject:
+    """Resolve PATH and report its problems; an error ends the command. `validate` checks the data against the tables."""
+    checkout = find_checkout(path)
+    root = path.resolve().relative_to(checkout).as_posix()
+    project = resolve_files(DirectoryFiles(checkout), "" if root == "." else root)
+    report_problems(validate_project(project) if validate else project.problems, checkout)
+    return project
+
+
+def show_path(base: Path, path: str) -> str:
+    """Return a path below `base` so that it can be opened from the working directory."""
+    full = base / path
+    return os.path.relpath(full) if full.is_relative_to(Path.cwd()) or Path.cwd().is_relative_to(base) else str(full)
+
+
+def report_problems(problems: Iterable[Problem], base: Path) -> None:
+    """Write problems in files below `base` to stderr, and exit with 1 if one is an error."""
+    found = sorted(problems, key=lambda problem: not problem.is_error)
+    # Errors come last, where the terminal shows them.
+    for problem in sorted(found[:MAX_SHOWN_PROBLEMS], key=lambda problem: problem.is_error):
+        shown = replace(
+            problem,
+            message=clean(problem.message),
+            file=clean(show_path(base, problem.file)),
+            pointer=clean(problem.pointer),
+            hint=clean(problem.hint),
+        )
+        sys.stderr.write(f"{shown.render()}\n\n")
+    if len(found) > MAX_SHOWN_PROBLEMS:
+        say(f"{len(found) - MAX_SHOWN_PROBLEMS} more findings are not shown.", err=True)
+    if found and found[0].is_error:
+        raise click.exceptions.Exit(1)
+
+
+def select_device(project: ResolvedProject, name: str) -> ResolvedDevice:
+    """Return the device with this name in the data, or with this object name."""
+    if (device := project.find_device(name)) is not None:
+        return device
+    if name in project.skipped:
+        message = f"device {name} is not managed: {project.skipped[name]}"
+        raise NotFound(message, hint="name a managed device; `gitops-ctl nac resolve PATH` lists them")
+    names = {one.name.lower(): one.name for one in project.devices}
+    close = difflib.get_close_matches(name.lower(), names, n=1)
+    hint = f"did you mean {names[close[0]]}?" if close else "`gitops-ctl nac resolve PATH` lists the devices"
+    raise NotFound(f"the data has no device {name}", hint=hint)

@@ -1,0 +1,248 @@
+"""Builds the IOSXEConfig of each device, and compares it with the files of an earlier run. Writes nothing itself."""
+
+import posixpath
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final
+
+from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
+from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP
+from gitops_ctl.core.canonical import canonical_json, digest_bytes
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
+from gitops_ctl.documents.loader import LoadLimits, load
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.nac.files import ProjectFiles
+from gitops_ctl.nac.model import NacError, Origin, ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.nac.writer import format_yaml
+
+SOURCE_ANNOTATION: Final = f"{CONFIG_GROUP}/nac-source"
+"""The project that a file was resolved from, as a path relative to the directory of the file."""
+
+DEFAULT_SECRET_NAME: Final = "nac-secrets"  # noqa: S105
+MAX_OBJECT_BYTES: Final = 1280 * 1024
+"""etcd stores at most 1.5 MiB per object, and the status needs room too."""
+
+_HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
+_GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "source", "secretRefs", "cli")
+_LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "sequence", "seq", "name", "ip"))}
+
+
+@dataclass(frozen=True, slots=True)
+class ExportOptions:
+    """Settings of the written objects. What is empty keeps the value of the existing file."""
+
+    namespace: str = ""
+    drift_policy: str = ""
+    secret_name: str = ""
+
+
+@dataclass(slots=True)
+class ExportPlan:
+    """What brings a directory up to date. With problems, nothing may be written."""
+
+    created: dict[str, bytes] = field(default_factory=dict)
+    changed: dict[str, bytes] = field(default_factory=dict)
+    removed: list[str] = field(default_factory=list)
+    unchanged: list[str] = field(default_factory=list)
+    problems: list[Problem] = field(default_factory=list)
+
+
+def find_source(file: str, tree: JsonObject) -> str | None:
+    """Return the project of a resolved file, relative to the checkout; None for any other document."""
+    source = text_at(tree, "metadata", "annotations", SOURCE_ANNOTATION)
+    if not source or tree.get("kind") != "IOSXEConfig":
+        return None
+    path = posixpath.normpath(posixpath.join(posixpath.dirname(file), source))
+    return "" if path == "." else path
+
+
+def sort_keys(value: Any) -> Any:
+    """Order keys by name, after those that identify a list item, so that the order in the raw data does not matter."""
+    if type(value) is dict:
+        keys = sorted(value, key=lambda key: (_LEADING_KEYS.get(key, len(_LEADING_KEYS)), key))
+        return {key: sort_keys(value[key]) for key in keys}
+    return [sort_keys(item) for item in value] if type(value) is list else value
+
+
+def build_document(
+    device: ResolvedDevice, *, source: str, model_version: str, options: ExportOptions, existing: JsonObject
+) -> dict[str, Any]:
+    """Build the IOSXEConfig of a device. Metadata and the other fields of `existing` are kept."""
+    secret_name = options.secret_name or _find_secret_name(existing) or DEFAULT_SECRET_NAME
+    content: dict[str, Any] = {"source": {"inline": sort_keys(device.configuration)}}
+    if device.secrets:
+        content["secretRefs"] = [
+            {"pointer": one.pointer, "name": secret_name, "key": one.key} for one in device.secrets
+        ]
+    if device.cli:
+        content["cli"] = [{"name": block.name, "content": block.content} for block in device.cli]
+    encoded = canonical_json(content)
+    _check_limits(device, len(encoded))
+    metadata: dict[str, Any] = {"name": device.object_name}
+    if namespace := options.namespace or text_at(existing, "metadata", "namespace"):
+        metadata["namespace"] = namespace
+    metadata |= {key: value for key, value in object_at(existing, "metadata").items() if key not in metadata}
+    metadata["annotations"] = {**object_at(existing, "metadata", "annotations"), SOURCE_ANNOTATION: source}
+    spec = {
+        "deviceRef": {"name": device.object_name},
+        "driftPolicy": options.drift_policy or text_at(existing, "spec", "driftPolicy", default="report"),
+        **{key: value for key, value in object_at(existing, "spec").items() if key not in _GENERATED_FIELDS},
+        # No release number and no digest of other inputs: a changed spec starts a rollout on this device.
+        "modelSource": {
+            "format": "netascode-iosxe",
+            "modelVersion": model_version,
+            "resolved": True,
+            "exporter": "gitops-ctl",
+            "digest": digest_bytes(encoded),
+        },
+        **content,
+    }
+    if reference := object_at(existing, "spec", "deviceRef"):  # a CiscoDevice may have had its name before
+        spec["deviceRef"] = dict(reference)
+    return {"apiVersion": CONFIG_API_VERSION, "kind": "IOSXEConfig", "metadata": metadata, "spec": spec}
+
+
+def _find_secret_name(tree: JsonObject) -> str:
+    return next((text_at(reference, "name") for reference in objects_at(tree, "spec", "secretRefs")), "")
+
+
+def _check_limits(device: ResolvedDevice, size: int) -> None:
+    measures = [
+        ("bytes of JSON", size, MAX_OBJECT_BYTES, device.origin),
+        ("secret references", len(device.secrets), MAX_SECRET_REFS, device.origin),
+        ("CLI blocks", len(device.cli), MAX_CLI_BLOCKS, device.origin),
+        *(("characters in a CLI block", len(one.content), MAX_CLI_BLOCK_LENGTH, one.origin) for one in device.cli),
+    ]
+    for what, count, limit, origin in measures:
+        if count > limit:
+            message = f"device {device.name} has {count:,} {what}; an IOSXEConfig holds at most {limit:,}"
+            raise NacError(message, origin, code=ErrorCode.NAC_LIMIT)
+
+
+def _format_document(document: JsonObject, device: ResolvedDevice) -> bytes:
+    data = (_HEADER + format_yaml(document)).encode()
+    if len(data) > (limit := LoadLimits().document_bytes):
+        message = f"the file of device {device.name} has {len(data):,} bytes; a document has at most {limit:,}"
+        raise NacError(message, device.origin, code=ErrorCode.NAC_LIMIT)
+    return data
+
+
+def _read_resolved_files(
+    files: ProjectFiles, directory: str, problems: list[Problem]
+) -> Iterator[tuple[str, JsonObject]]:
+    for path in sorted(files.list_directory(directory)) if files.is_directory(directory) else ():
+        if posixpath.basename(path).startswith(".") or not path.endswith((".yaml", ".yml")) or not files.is_file(path):
+            continue
+        data = files.read_file(path)
+        if SOURCE_ANNOTATION.encode() not in data:
+            continue
+        loaded = load(data, file=path)
+        errors = [problem for problem in loaded.problems if problem.is_error]
+        trees = [document.tree for document in loaded.documents if find_source(path, document.tree) is not None]
+        if trees and len(loaded.documents) > 1:
+            errors.append(build_problem("a resolved file holds one document", Origin(path), hint="move the others"))
+        problems += errors
+        if trees and not errors:
+            yield path, trees[0]
+
+
+def _find_shared_value(values: Iterable[str]) -> str:
+    distinct = set(values) - {""}
+    return distinct.pop() if len(distinct) == 1 else ""
+
+
+def _strip_data(source: str) -> str:
+    """A project may be named by its root or by its data directory."""
+    path = posixpath.normpath(source)
+    return posixpath.normpath(f"{path}/..") if posixpath.basename(path) == "data" else path
+
+
+def plan_export(
+    project: ResolvedProject,
+    files: ProjectFiles,
+    directory: str,
+    *,
+    source: str,
+    options: ExportOptions = ExportOptions(),
+    has_moved: Callable[[str], bool] = lambda _: False,
+) -> ExportPlan:
+    """Compare a project without errors with the files in `directory`.
+
+    `source` is the path from that directory to the project. `has_moved` tells whether another such path no longer
+    exists, in which case this project takes over the files of its devices.
+    """
+    plan = ExportPlan()
+    wanted = {device.object_name for device in project.devices}
+    own: dict[str, tuple[str, JsonObject]] = {}
+    try:
+        for path, tree in _read_resolved_files(files, directory, plan.problems):
+            name, other = text_at(tree, "metadata", "name"), text_at(tree, "metadata", "annotations", SOURCE_ANNOTATION)
+            is_own = _strip_data(other) == _strip_data(source) or (name in wanted and has_moved(other))
+            if is_own and own.setdefault(name, (path, tree))[0] != path:
+                plan.problems.append(build_problem(f"{own[name][0]} holds {name} too", Origin(path), hint="delete one"))
+    except NacError as error:
+        plan.problems.append(error.problem)
+    if not plan.problems:
+        plan.removed = [path for name, (path, _) in own.items() if name not in wanted]
+        _plan_devices(plan, project, _Target(files, directory, source, own), options)
+    return plan
+
+
+@dataclass(frozen=True, slots=True)
+class _Target:
+    """A directory, and the path and content of the project's files in it by object name."""
+
+    files: ProjectFiles
+    directory: str
+    source: str
+    own: Mapping[str, tuple[str, JsonObject]]
+
+
+def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, options: ExportOptions) -> None:
+    # A new device joins the namespace and the Secret of the others, so that no option has to be repeated.
+    namespace = _find_shared_value(text_at(tree, "metadata", "namespace") for _, tree in target.own.values())
+    secret_name = _find_shared_value(_find_secret_name(tree) for _, tree in target.own.values())
+    for device in project.devices:
+        new_path = posixpath.join(target.directory, f"{device.object_name[:240]}.yaml")
+        path, existing = target.own.get(device.object_name, (new_path, {}))
+        settings = ExportOptions(
+            options.namespace or ("" if existing else namespace),
+            options.drift_policy,
+            options.secret_name or _find_secret_name(existing) or secret_name,
+        )
+        try:
+            document = build_document(
+                device, source=target.source, model_version=project.model_version, options=settings, existing=existing
+            )
+            if existing and canonical_json(existing) == canonical_json(document):
+                plan.unchanged.append(path)
+            elif existing:
+                plan.changed[path] = _format_document(document, device)
+            elif path in plan.created or target.files.is_file(path) or target.files.is_directory(path):
+                message = f"device {device.name} needs this file, which was not resolved from this project"
+                plan.problems.append(
+                    build_problem(message, Origin(path), hint="move it, or write to another directory")
+                )
+            else:
+                plan.created[path] = _format_document(document, device)
+        except NacError as error:
+            plan.problems.append(error.problem)
+
+
+def find_stale_files(project: ResolvedProject, files: ProjectFiles, directory: str) -> list[Problem]:
+    """Report each file in `directory` that `nac resolve` would write or remove. All paths are in one checkout."""
+    source = posixpath.relpath(f"/{project.root}", f"/{directory}")
+    plan = plan_export(project, files, directory, source=source)
+    hint = f"run `gitops-ctl nac resolve {project.root or '.'} --write {directory or '.'}` and commit the result"
+    findings = (
+        (plan.created, "the raw data has this device, but its resolved file is missing"),
+        (plan.changed, "the file differs from what the raw data resolves to"),
+        (plan.removed, "the raw data no longer manages this device"),
+    )
+    return plan.problems + [
+        build_problem(message, Origin(path), code=ErrorCode.NAC_RESOLVED_STALE, hint=hint)
+        for paths, message in findings
+        for path in paths
+    ]

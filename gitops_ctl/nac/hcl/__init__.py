@@ -1,0 +1,1 @@
+"""The HCL template and expression language, with bounded evaluation."""

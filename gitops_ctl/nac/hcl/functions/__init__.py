@@ -1,0 +1,1 @@
+"""The Terraform functions that templates can call."""

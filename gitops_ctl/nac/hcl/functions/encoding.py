@@ -1,0 +1,101 @@
+"""Functions that encode, decode and hash."""
+
+import base64
+import csv
+import hashlib
+import io
+import json
+import urllib.parse
+from collections.abc import Iterator
+from typing import Any, Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.scalars import plain_value
+from gitops_ctl.nac.hcl.expressions import Function
+from gitops_ctl.nac.hcl.functions.signature import Builtin, keep
+from gitops_ctl.nac.hcl.values import Budget, HclError, LimitError, format_value, to_number, to_text
+from gitops_ctl.nac.loader import YamlLoader
+from gitops_ctl.nac.model import NacError
+
+_GO_ESCAPES: Final = {ord(character): f"\\u{ord(character):04x}" for character in "<>&\u2028\u2029"}
+
+
+def _encode_primitive(value: Any) -> str:
+    if isinstance(value, (str, list, dict)) or value is None:
+        return json.dumps(value, ensure_ascii=False)
+    return format_value(value)
+
+
+def encode_json(value: Any) -> str:
+    """Encode as Terraform does: compact, with sorted keys, and with HTML characters escaped."""
+    if isinstance(value, dict):
+        return "{" + ",".join(f"{encode_json(key)}:{encode_json(value[key])}" for key in sorted(value)) + "}"
+    if isinstance(value, list):
+        return "[" + ",".join(map(encode_json, value)) + "]"
+    return _encode_primitive(value).translate(_GO_ESCAPES)
+
+
+def _generate_yaml_lines(value: Any) -> Iterator[str]:
+    if not value or not isinstance(value, (list, dict)):
+        yield _encode_primitive(value)
+    elif isinstance(value, list):
+        for element in value:
+            for number, line in enumerate(_generate_yaml_lines(element)):
+                yield f"  {line}" if number else f"- {line}"
+    else:
+        for key in sorted(value):
+            member = value[key]
+            if member and isinstance(member, (list, dict)):
+                yield f"{_encode_primitive(key)}:"
+                indentation = "  " if isinstance(member, dict) else ""
+                yield from (indentation + line for line in _generate_yaml_lines(member))
+            else:
+                yield f"{_encode_primitive(key)}: {_encode_primitive(member)}"
+
+
+def _decode_yaml(budget: Budget, arguments: list[Any]) -> Any:
+    def decode(text: str) -> Any:
+        try:
+            # Terraform's own decoder follows YAML 1.1, where `yes` is a bool.
+            documents = YamlLoader("yamldecode", [], read_plain=plain_value).load_documents(text)
+        except NacError as error:
+            kind = LimitError if error.problem.code is ErrorCode.NAC_LIMIT else HclError
+            raise kind(f"line {error.problem.line}: {error}") from None
+        if len(documents) > 1:
+            raise HclError("the text has several documents")
+        return documents[0].to_plain() if documents else None
+
+    value = Builtin(decode, (to_text,))(budget, arguments)
+    budget.spend_deep(value)
+    return value
+
+
+def _decode_json(text: str) -> Any:
+    value = json.loads(text, parse_float=to_number, parse_int=to_number, parse_constant=to_number)
+    encode_json(value).encode()  # refuses half a surrogate pair, which no file can hold
+    return value
+
+
+def _decode_csv(text: str) -> list[dict[str, str]]:
+    try:
+        header, *rows = (row for row in csv.reader(io.StringIO(text), strict=True) if row)
+    except csv.Error:
+        raise HclError("the text is not valid CSV") from None
+    return [dict(zip(header, row, strict=True)) for row in rows]
+
+
+def _build_hash(name: str) -> Builtin:
+    return Builtin(lambda text: hashlib.new(name, text.encode(), usedforsecurity=False).hexdigest(), (to_text,))
+
+
+FUNCTIONS: Final[dict[str, Function]] = {
+    "base64decode": Builtin(lambda text: base64.b64decode(text, validate=True).decode(), (to_text,)),
+    "base64encode": Builtin(lambda text: base64.b64encode(text.encode()).decode(), (to_text,)),
+    "csvdecode": Builtin(_decode_csv, (to_text,)),
+    "jsondecode": Builtin(_decode_json, (to_text,)),
+    "jsonencode": Builtin(encode_json, (keep,)),
+    "urlencode": Builtin(urllib.parse.quote_plus, (to_text,)),
+    "yamldecode": _decode_yaml,
+    "yamlencode": Builtin(lambda value: "".join(f"{line}\n" for line in _generate_yaml_lines(value)), (keep,)),
+    **{name: _build_hash(name) for name in ("md5", "sha1", "sha256", "sha512")},
+}

@@ -1,0 +1,230 @@
+"""Reads YAML into nodes, with the scalar rules of YAML 1.2 that the upstream tools use."""
+
+import math
+import re
+from collections.abc import Callable
+from typing import Any, Final, TypeAlias
+
+import yaml
+from yaml._yaml import CParser
+
+from gitops_ctl.core.canonical import MAX_SAFE_INTEGER
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.nac.model import NacError, Node, Origin, build_problem
+from gitops_ctl.nac.secrets import build_env_marker, build_vault_marker
+
+MAX_DEPTH: Final = 64
+MAX_ALIAS_VALUES: Final = 500_000
+"""Values that the aliases of one file may add. 64 characters of text count as one value."""
+
+_WORDS: Final[dict[str, bool | None]] = {
+    **dict.fromkeys(("true", "True", "TRUE"), True),
+    **dict.fromkeys(("false", "False", "FALSE"), False),
+    **dict.fromkeys(("", "~", "null", "Null", "NULL"), None),
+}
+_NUMBER_START: Final = frozenset("+-.0123456789")
+_LONGEST_NUMBER: Final = 40
+_INTEGER: Final = re.compile(r"[-+]?(?:(0b[01_]+|0o[0-7_]+|0x[0-9a-fA-F_]+)|[0-9][0-9_]*)")
+_FLOAT: Final = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
+# Numbers that are probably identifiers and lose characters: 010, sub-interface 1.10, 123e4.
+_LOSSY_NUMBER: Final = re.compile(r"0[0-9]+(?:\.[0-9]+)?|[0-9]+\.0*[1-9][0-9]*0|[0-9]+[eE][0-9]+")
+_STANDARD: Final = "tag:yaml.org,2002:"
+_TEXT_TAGS: Final = frozenset(("!", f"{_STANDARD}str", f"{_STANDARD}timestamp", f"{_STANDARD}binary"))
+_COLLECTION_TAGS: Final = frozenset((None, "!", f"{_STANDARD}map", f"{_STANDARD}seq"))
+_TYPES_BY_TAG: Final[dict[str, tuple[type, ...]]] = {
+    f"{_STANDARD}int": (int,),
+    f"{_STANDARD}float": (int, float),
+    f"{_STANDARD}bool": (bool,),
+    f"{_STANDARD}null": (type(None),),
+}
+
+Locate: TypeAlias = Callable[[Any, Any], tuple[Origin, tuple[tuple[str, Node], ...]]]
+"""From the start and end mark of rendered text to its origin in the template and the variables in it."""
+
+
+def read_plain_scalar(text: str) -> Any:
+    """Return the value of an unquoted scalar. A number that JSON cannot carry exactly stays text."""
+    if text in _WORDS:
+        return _WORDS[text]
+    if text[0] not in _NUMBER_START or len(text) > _LONGEST_NUMBER:
+        return text
+    if integer := _INTEGER.fullmatch(text):
+        try:
+            number: float = int(text.replace("_", ""), 0 if integer[1] else 10)
+        except ValueError:
+            return text
+    elif _FLOAT.fullmatch(text):
+        number = float(text)
+    else:
+        return text
+    if not math.isfinite(number) or abs(number) > MAX_SAFE_INTEGER:
+        return text
+    return int(number) if number == int(number) else number
+
+
+class YamlLoader:
+    """Builds nodes from the events of libyaml. Warnings are appended to `problems`; an error raises `NacError`."""
+
+    def __init__(
+        self,
+        file: str,
+        problems: list[Problem],
+        *,
+        layer: str = "",
+        locate: Locate | None = None,
+        read_plain: Callable[[str], Any] = read_plain_scalar,
+    ) -> None:
+        self._file = file
+        self._problems = problems
+        self._layer = layer
+        self._locate = locate
+        self._read_plain = read_plain
+        self._anchors: dict[str, tuple[Node, int, int]] = {}
+        self._size = 0
+        self._alias_size = 0
+        self._deepest = 0
+
+    def load_documents(self, text: str) -> list[Node]:
+        """Return the documents that are not empty."""
+        data = text.encode(errors="replace")
+        parser = CParser(data)
+        self._next_event: Callable[[], Any] = parser.get_event
+        documents = []
+        try:
+            while type(event := self._next_event()) is not yaml.StreamEndEvent:
+                if type(event) is yaml.DocumentStartEvent:
+                    documents.append(self._build_node(self._next_event(), 0))
+        except yaml.MarkedYAMLError as error:
+            raise self._describe_syntax_error(error, text) from None
+        except yaml.reader.ReaderError as error:
+            origin = Origin(self._file, 0 if self._locate else data.count(b"\n", 0, error.position) + 1, 1)
+            raise NacError(f"not YAML: {error.reason}", origin, hint="save the file as UTF-8 text") from None
+        except UnicodeDecodeError:
+            raise NacError("not YAML: the escapes of a tag are not UTF-8", Origin(self._file)) from None
+        finally:
+            parser.dispose()
+        return [document for document in documents if document.value is not None]
+
+    def _describe_syntax_error(self, error: yaml.MarkedYAMLError, text: str) -> NacError:
+        mark = error.problem_mark or error.context_mark
+        assert mark is not None
+        line = "".join(text.split("\n")[mark.line : mark.line + 1])
+        hint = ""
+        if "\t" in line[: mark.column + 1]:
+            hint = "replace the tab with spaces"
+        elif "\xa0" in text:
+            hint = "replace the no-break spaces (U+00A0) in the file with spaces"
+        elif line.lstrip().startswith("%{"):
+            hint = "directives only work in a file template; give that file a name that does not end in .yaml or .yml"
+        elif "${" in line:
+            hint = "put the value with ${...} in quotes"
+        cause = " ".join(part for part in (error.context, error.problem) if part)
+        return NacError(f"not YAML: {cause}", self._find_origin(mark), hint=hint)
+
+    def _find_origin(self, mark: Any) -> Origin:
+        return self._locate(mark, mark)[0] if self._locate else Origin(self._file, mark.line + 1, mark.column + 1)
+
+    def _build_node(self, event: Any, depth: int, key_mark: Any = None) -> Node:
+        """A collection takes the place of its key, which is where a reader looks for it."""
+        kind = type(event)
+        if kind is yaml.AliasEvent:
+            return self._expand_alias(event, depth)
+        size, deepest = self._size, self._deepest
+        self._size += 1
+        self._deepest = depth
+        if kind is yaml.ScalarEvent:
+            node = self._build_scalar(event)
+        else:
+            origin = self._find_origin(key_mark or event.start_mark)
+            if depth >= MAX_DEPTH:
+                raise NacError(f"nested deeper than {MAX_DEPTH} levels", origin, code=ErrorCode.NAC_LIMIT)
+            if event.tag not in _COLLECTION_TAGS:
+                raise NacError("a mapping or a list cannot have this tag", origin)
+            value = self._build_mapping(depth + 1) if kind is yaml.MappingStartEvent else self._build_list(depth + 1)
+            node = Node(value, origin, self._layer)
+        if event.anchor:
+            self._anchors[event.anchor] = (node, self._size - size, self._deepest - depth)
+        self._deepest = max(self._deepest, deepest)
+        return node
+
+    def _expand_alias(self, event: Any, depth: int) -> Node:
+        origin = self._find_origin(event.start_mark)
+        if event.anchor not in self._anchors:
+            hint = "define the anchor earlier in this file, or quote a value that starts with *"
+            raise NacError("the alias names no finished anchor", origin, hint=hint)
+        node, size, height = self._anchors[event.anchor]
+        self._size += size
+        self._alias_size += size
+        self._deepest = max(self._deepest, depth + height)
+        if self._alias_size > MAX_ALIAS_VALUES or self._deepest > MAX_DEPTH:
+            message = f"aliases add more than {MAX_ALIAS_VALUES:,} values or nest deeper than {MAX_DEPTH} levels"
+            raise NacError(message, origin, code=ErrorCode.NAC_LIMIT)
+        return node
+
+    def _build_list(self, depth: int) -> list[Node]:
+        items = []
+        while type(event := self._next_event()) is not yaml.SequenceEndEvent:
+            items.append(self._build_node(event, depth))
+        return items
+
+    def _build_mapping(self, depth: int) -> dict[str, Node]:
+        members: dict[str, Node] = {}
+        inherited: list[Node] = []
+        while type(key := self._next_event()) is not yaml.MappingEndEvent:
+            if type(key) is not yaml.ScalarEvent:
+                hint = "write ${name} for a variable; {{ name }} is not a template here"
+                raise NacError("a key must be plain text", self._find_origin(key.start_mark), hint=hint)
+            member = self._build_node(self._next_event(), depth, key.start_mark)
+            if key.value == "<<" and not key.style:
+                inherited.extend(member.value if type(member.value) is list else [member])
+            elif key.value in members:
+                message = (
+                    f"the key {key.value[:60]!r} appears twice; it is also on line {members[key.value].origin.line}"
+                )
+                raise NacError(message, self._find_origin(key.start_mark), hint="join the two into one")
+            else:
+                members[key.value] = member
+        for source in inherited:
+            if type(source.value) is not dict:
+                raise NacError("a merge key (<<) needs a mapping", source.origin)
+            members = source.value | members
+        return members
+
+    def _build_scalar(self, event: Any) -> Node:
+        text, mark = event.value, event.start_mark
+        if self._locate:
+            origin, variables = self._locate(mark, event.end_mark)
+        else:
+            origin, variables = Origin(self._file, mark.line + 1, mark.column + 1), ()
+        self._size += len(text) >> 6
+        if event.tag is None and not event.style:
+            value = self._read_plain(text)
+            if type(value) is not str and _LOSSY_NUMBER.fullmatch(text):
+                message = "this unquoted value is read as a number, which drops its zeros or its letter e"
+                self._problems.append(build_problem(message, origin, hint="put it in quotes", severity="warning"))
+        else:
+            value = _read_tagged(event.tag, text, origin)
+        return Node(value, origin, self._layer, None, variables, event.style in ("|", ">"))
+
+
+def _read_tagged(tag: str | None, text: str, origin: Origin) -> Any:
+    # Upstream keeps a tag as text, so a quoted "!env NAME" works there too, and write_model_file may write one.
+    if tag is None and text.startswith(("!env ", "!vault ")):
+        tag, _, text = text.partition(" ")
+    if tag is None or tag in _TEXT_TAGS:
+        return text
+    if tag == "!env":
+        if marker := build_env_marker(text.strip()):
+            return marker
+        raise NacError("!env needs the name of a variable: letters, digits, '_', '-' and '.'", origin)
+    if tag == "!vault":
+        if marker := build_vault_marker(text):
+            return marker
+        raise NacError("!vault needs the output of ansible-vault encrypt_string", origin)
+    value = read_plain_scalar(text)
+    if type(value) not in _TYPES_BY_TAG.get(tag, ()):
+        # The tag is not quoted, because it may be a password that starts with "!".
+        hint = "use !env or !vault, or quote a value that starts with !"
+        raise NacError("the tag is unknown or does not fit the value", origin, hint=hint)
+    return value

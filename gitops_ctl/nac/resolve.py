@@ -1,0 +1,137 @@
+"""Resolves a Network as Code project into one configuration per device."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.problem import Problem, in_reading_order
+from gitops_ctl.nac.device import DeviceResolver, build_object_name
+from gitops_ctl.nac.files import ProjectFiles, RecordingFiles, read_text
+from gitops_ctl.nac.hcl.values import Budget, LimitError
+from gitops_ctl.nac.inventory import Inventory, Section, read_inventory, report_misplaced_keys
+from gitops_ctl.nac.loader import YamlLoader
+from gitops_ctl.nac.merge import Merger
+from gitops_ctl.nac.model import FindModelType, NacError, Node, Origin, ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.nac.terraform import ProjectInputs, find_inputs
+
+MAX_DEVICE_STEPS: Final = 2_000_000
+MAX_PROJECT_STEPS: Final = 100_000_000
+
+
+def resolve_project(files: ProjectFiles, root: str, *, find_type: FindModelType = lambda _: None) -> ResolvedProject:
+    """Resolve the project at `root`, a path relative to the checkout. Bad input is reported in `problems`.
+
+    `find_type` supplies what only the mapping tables know. It keeps defaults for the items of a list away from devices
+    without that list, and it recognizes configuration that is indented too little.
+    """
+    recorded = RecordingFiles(files)
+    problems: list[Problem] = []
+    project = ResolvedProject(root)
+    try:
+        inputs = find_inputs(recorded, root)
+        documents = _load_documents(recorded, inputs, problems)
+        inventory = None if _has_errors(problems) else _merge_documents(documents, inputs, root, problems)
+        if inventory is not None:
+            problems[:] = report_misplaced_keys(inventory, find_type, problems)
+        if inventory is not None and not _has_errors(problems):
+            skipped = dict(_find_skipped(inventory, inputs))
+            managed = [device for device in inventory.devices.values() if device.name not in skipped]
+            problems.extend(_check_object_names(managed))
+            resolver = DeviceResolver(inventory, inputs, recorded, find_type, problems)
+            devices = tuple(_resolve_devices(resolver, managed, problems))
+            project = ResolvedProject(root, devices, skipped=skipped, model_version=inputs.version or "1.0.0")
+    except NacError as error:
+        problems.append(error.problem)
+    return replace(project, problems=in_reading_order(problems), input_files=tuple(sorted(recorded.contents)))
+
+
+def _has_errors(problems: list[Problem]) -> bool:
+    return any(problem.is_error for problem in problems)
+
+
+def _load_documents(files: RecordingFiles, inputs: ProjectInputs, problems: list[Problem]) -> list[Node]:
+    documents = []
+    for path in inputs.data_files:
+        try:
+            found = YamlLoader(path, problems).load_documents(read_text(files, path))
+        except NacError as error:
+            problems.append(error.problem)
+            continue
+        if found and all(type(one.value) is dict and {"apiVersion", "kind"} <= one.value.keys() for one in found):
+            del files.contents[path]  # Kubernetes manifests, such as the resolved files, may lie among the data
+        elif len(found) > 1:
+            hint = "put each document into a file of its own"
+            problems.append(build_problem("a data file holds one YAML document", found[1].origin, hint=hint))
+        elif found and type(found[0].value) is not dict:
+            problems.append(build_problem("a data file must be a mapping with the key iosxe", found[0].origin))
+        else:
+            documents += found
+    return [*documents, inputs.model] if inputs.model else documents
+
+
+def _merge_documents(documents: list[Node], inputs: ProjectInputs, root: str, problems: list[Problem]) -> Inventory:
+    origin = Origin(root or ".")
+    try:
+        merged = Merger(Budget(MAX_PROJECT_STEPS // 10), problems).merge([Node({}, origin), *documents])
+    except LimitError as error:
+        raise NacError(f"merging the data files: {error}", origin, code=ErrorCode.NAC_LIMIT) from None
+    inventory = read_inventory(merged, problems)
+    if "devices" not in inventory.product.value and not _has_errors(problems):
+        # Most likely the wrong path. An empty result would remove every resolved file.
+        hint = "name the whole project; to manage no device, write devices: []"
+        raise NacError("the data has no iosxe.devices", origin, hint=hint)
+    ignored = inventory.defaults.members.get("configuration")
+    if ignored is not None and inputs.version and not inputs.version.startswith("0."):
+        message = f"module {inputs.version} ignores defaults.iosxe.configuration"
+        hint = "move it to defaults.iosxe.devices.configuration"
+        problems.append(build_problem(message, ignored.origin, hint=hint, severity="warning"))
+    return inventory
+
+
+def _find_skipped(inventory: Inventory, inputs: ProjectInputs) -> Iterator[tuple[str, str]]:
+    wanted, wanted_groups = set(inputs.managed_devices), set(inputs.managed_device_groups)
+    for name, device in inventory.devices.items():
+        if not device.get("managed", inventory.device_defaults.get("managed", True)):
+            yield name, "it has managed: false"
+        elif wanted and name not in wanted:
+            yield name, "it is not in managed_devices of the module block"
+        elif wanted_groups and wanted_groups.isdisjoint(group.name for group in inventory.groups_by_device[name]):
+            yield name, "it is in none of the managed_device_groups of the module block"
+
+
+def _check_object_names(devices: list[Section]) -> Iterator[Problem]:
+    owners: dict[str, Section] = {}
+    for device in devices:
+        name = build_object_name(device.name)
+        owner = owners.setdefault(name, device)
+        if not name:
+            message = "a device name needs an ASCII letter or digit, and has at most 253 characters"
+            yield build_problem(message, device.origin)
+        elif owner is not device:
+            message = f"{device.name} and {owner.name} (at {owner.origin}) both get the object name {name}"
+            yield build_problem(message, device.origin, hint="rename one of the devices")
+
+
+def _resolve_devices(
+    resolver: DeviceResolver, devices: list[Section], problems: list[Problem]
+) -> Iterator[ResolvedDevice]:
+    failures: dict[Problem, list[str]] = {}
+    steps = 0
+    for device in devices:
+        budget = Budget(MAX_DEVICE_STEPS)
+        try:
+            if steps > MAX_PROJECT_STEPS:
+                raise LimitError(f"the devices together take more than {MAX_PROJECT_STEPS:,} steps")  # noqa: TRY301
+            yield resolver.resolve(device, budget)
+        except (LimitError, RecursionError) as error:
+            message = str(error) if isinstance(error, LimitError) else "the configuration is nested too deeply"
+            failures[build_problem(message, device.origin, code=ErrorCode.NAC_LIMIT)] = [device.name]
+        except NacError as error:
+            failures.setdefault(error.problem, []).append(device.name)
+        steps += budget.limit - budget.left
+        if failures and next(reversed(failures)).code is ErrorCode.NAC_LIMIT:
+            break  # the next device would probably spend its whole budget too
+    for problem, (first, *others) in failures.items():
+        more = f" and {len(others)} more" if others else ""
+        problems.append(replace(problem, message=f"{problem.message} (device {first}{more})"))

@@ -1,0 +1,43 @@
+"""References to secrets, which travel through variables and templates as marked strings.
+
+The value of an `!env` or `!vault` tag is never read. The tag becomes a marker that holds the key of a Secret.
+"""
+
+import hashlib
+import re
+from typing import Final
+
+_START: Final = "\ue000secret:"  # private-use characters: valid in YAML, and absent from device configuration
+_END: Final = "\ue001"
+_KEY: Final = r"[A-Za-z0-9_][-._A-Za-z0-9]{0,252}"
+_MARKER: Final = re.compile(f"{_START}({_KEY}){_END}")
+VAULT_HEADER: Final = "$ANSIBLE_VAULT;"
+
+
+def build_env_marker(name: str) -> str | None:
+    """Return the marker of `!env NAME`, or None if the name cannot be the key of a Secret."""
+    return f"{_START}{name}{_END}" if re.fullmatch(_KEY, name) else None
+
+
+def build_vault_marker(ciphertext: str) -> str | None:
+    """Return the marker of a `!vault` value, or None if it is not encrypted: the key would be a hash of a password."""
+    compact = "".join(ciphertext.split())
+    if not compact.startswith(VAULT_HEADER):
+        return None
+    return f"{_START}vault-{hashlib.sha256(compact.encode()).hexdigest()[:12]}{_END}"
+
+
+def contains_secret(text: str) -> bool:
+    """Tell whether a marker is anywhere in the text."""
+    return _START in text
+
+
+def find_secret_key(text: str) -> str | None:
+    """Return the key of the Secret if the whole text is one marker."""
+    match = _MARKER.fullmatch(text)
+    return match[1] if match else None
+
+
+def describe_secrets(text: str) -> str:
+    """Replace each marker by words that a person can read."""
+    return _MARKER.sub(r"(secret key \1)", text)
