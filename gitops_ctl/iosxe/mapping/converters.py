@@ -1,0 +1,138 @@
+"""Named converters for the values that a template cannot express."""
+
+import re
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
+
+_MAX_VLAN: Final = 4094
+
+
+@dataclass(frozen=True, slots=True)
+class Converter:
+    """Translates between the data and the text of one YANG leaf.
+
+    Attributes:
+        to_yang: returns None to write nothing; raises ValueError with a message that does not quote the value.
+            For an `$items` row it returns the items, and `from_yang` gets them joined by commas.
+        normalize: maps texts with the same meaning to the same text, for comparison.
+        schema: JSON Schema of the data if it is a mapping or a list. Without it, `to_yang` gets a string.
+        leaves: the keys below a structured value, for coverage.
+    """
+
+    to_yang: Callable[[JsonValue], str | list[str] | None]
+    from_yang: Callable[[str], JsonValue]
+    normalize: Callable[[str], str] | None = None
+    schema: JsonObject | None = None
+    leaves: tuple[str, ...] = ()
+
+
+def _parse_vlan(value: JsonValue) -> int:
+    text = str(value).strip()
+    if isinstance(value, bool) or not re.fullmatch(r"[0-9]{1,4}", text) or not 1 <= int(text) <= _MAX_VLAN:
+        raise ValueError(f"expected VLAN ids from 1 to {_MAX_VLAN}")
+    return int(text)
+
+
+def _expand_range(first: JsonValue, last: JsonValue) -> range:
+    start, end = _parse_vlan(first), _parse_vlan(last)
+    if start > end:
+        raise ValueError(f"the VLAN range {start}-{end} ends before it starts")
+    return range(start, end + 1)
+
+
+def _parse_vlans(value: JsonValue) -> set[int]:
+    if isinstance(value, Mapping):
+        ids, ranges = value.get("ids") or [], value.get("ranges") or []
+        if value.keys() - {"ids", "ranges"} or not isinstance(ids, list) or not isinstance(ranges, list):
+            raise ValueError("expected only the lists ids and ranges")
+        vlans = {_parse_vlan(vlan) for vlan in ids}
+        for item in ranges:
+            if not isinstance(item, Mapping) or item.keys() != {"from", "to"}:
+                raise ValueError("expected the keys from and to in each VLAN range")
+            vlans.update(_expand_range(item["from"], item["to"]))
+        return vlans
+    items = value if isinstance(value, list) else [value]
+    bounds = [part.split("-", 1) for item in items for part in str(item).split(",")]
+    return {vlan for bound in bounds for vlan in _expand_range(bound[0], bound[-1])}
+
+
+def _group_runs(vlans: Iterable[int]) -> list[list[int]]:
+    runs: list[list[int]] = []
+    for vlan in sorted(vlans):
+        if runs and runs[-1][1] == vlan - 1:
+            runs[-1][1] = vlan
+        else:
+            runs.append([vlan, vlan])
+    return runs
+
+
+def _format_vlans(value: JsonValue) -> str | None:
+    runs = _group_runs(_parse_vlans(value))
+    # IOS-XE writes two neighbours as "10,11", and a range from three on.
+    separators = {0: "{0}", 1: "{0},{1}"}
+    return ",".join(separators.get(last - first, "{0}-{1}").format(first, last) for first, last in runs) or None
+
+
+def _list_vlans(value: JsonValue) -> list[str]:
+    return [str(vlan) for vlan in sorted(_parse_vlans(value))]
+
+
+def _export_vlans(text: str) -> JsonValue:
+    runs = _group_runs(_parse_vlans(text))
+    ids = [first for first, last in runs if first == last]
+    ranges = [{"from": first, "to": last} for first, last in runs if first != last]
+    return {key: items for key, items in (("ids", ids), ("ranges", ranges)) if items}
+
+
+def _normalize_vlans(text: str) -> str:
+    try:
+        return _format_vlans(text) or ""
+    except ValueError:
+        return text
+
+
+_VLAN_SCHEMA: Final[JsonObject] = {"type": ["integer", "string"]}
+_VLAN_SET_SCHEMA: Final[JsonObject] = {
+    "type": ["object", "array", "string", "integer"],
+    "additionalProperties": False,
+    "properties": {
+        "ids": {"type": "array", "items": _VLAN_SCHEMA},
+        "ranges": {
+            "type": "array",
+            "items": {
+                "type": "object",
+                "additionalProperties": False,
+                "properties": {"from": _VLAN_SCHEMA, "to": _VLAN_SCHEMA},
+            },
+        },
+    },
+}
+
+
+def _format_dotted_mac(value: JsonValue) -> str:
+    text = str(value)
+    digits = re.sub(r"[:-]", "", text)
+    return f"{digits[:4]}.{digits[4:8]}.{digits[8:]}" if re.fullmatch(r"[0-9A-Fa-f]{12}", digits) else text
+
+
+def _normalize_community(text: str) -> str:
+    return "{}:{}".format(*divmod(int(text), 2**16)) if re.fullmatch(r"[0-9]{1,10}", text) else text
+
+
+CONVERTERS: Final[dict[str, Converter]] = {
+    # {ids, ranges} to "10,20,110-119"
+    "vlan_set": Converter(
+        _format_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
+    ),
+    # {ids, ranges} to one item per VLAN
+    "vlan_ids": Converter(_list_vlans, _export_vlans, None, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")),
+    # A string such as "10,20-29" that is compared as a set
+    "vlan_text": Converter(str, str, _normalize_vlans),
+    # "00:00:5e:00:53:01" to "0000.5e00.5301"
+    "dotted_mac": Converter(_format_dotted_mac, str),
+    # A BGP community, which a device may return as one number: 4259840001 is 65000:1
+    "community": Converter(str, str, _normalize_community),
+}

@@ -1,0 +1,127 @@
+"""Builds the NETCONF filter and edits for a plan."""
+
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.iosxe.mapping.facts import YangNode
+from gitops_ctl.iosxe.mapping.native_xml import append_children, create_element
+from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.plan.model import EditNode, Plan
+from gitops_ctl.iosxe.plan.ordering import is_order_significant
+from gitops_ctl.iosxe.plan.ownership import Ownership
+
+_NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
+_YANG: Final = "urn:ietf:params:xml:ns:yang:1"
+_OPERATION: Final = f"{{{_NETCONF}}}operation"
+_FILTER_DEPTH: Final = 3
+
+
+def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
+    """Return a subtree filter for everything that is declared or owned. Lists are selected whole."""
+    native = create_element(None, desired.schema)
+    _select(native, desired.schema, desired, ownership, _FILTER_DEPTH)
+    if not len(native):
+        # An empty element would select the whole configuration.
+        etree.SubElement(native, f"{{{desired.schema.namespace}}}hostname")
+    return native
+
+
+def _select(
+    element: etree._Element, schema: YangNode, desired: ConfigNode | None, owned: Ownership | None, depth: int
+) -> None:
+    wanted, records = (desired.children if desired else {}), (owned.children if owned else {})
+    names = {node_id[0] for node_id in wanted} | {owned_id.partition("\t")[0] for owned_id in records}
+    chosen = [schema.children[name] for name in names if name in schema.children]
+    in_choices = [child for child in chosen if child.cases]
+    for name, child in schema.children.items():
+        # Other cases are read too, because a write displaces them.
+        if name in names or any(child.excludes(other) for other in in_choices):
+            selected = create_element(element, child)
+            if child.kind == "container" and depth > 1:
+                _select(selected, child, wanted.get((name,)), records.get(name), depth - 1)
+
+
+def build_edit(plan: Plan) -> etree._Element:
+    """Return the `native` element for an edit-config with the default operation merge. It holds secrets."""
+    native = _create_root(plan.desired.schema)
+    _append_edits(native, plan.edit)
+    return native
+
+
+def _append_edits(parent: etree._Element, edit: EditNode) -> None:
+    for child in edit.children:
+        element = _create_positioned(parent, child.node, child.position)
+        if child.operation != "merge":
+            element.set(_OPERATION, child.operation)
+        if child.desired is None or child.operation == "remove":
+            _append_edits(element, child)
+        elif child.operation == "replace" or child.desired.schema.kind == "leaf":
+            append_children(element, child.desired, redact=False)
+        else:
+            _append_edits(element, child)
+
+
+def build_reverse_edit(plan: Plan) -> etree._Element:
+    """Return the edit that undoes the plan, for a device that cannot roll back. It holds secrets."""
+    native = _create_root(plan.desired.schema)
+    _append_reverse(native, plan.edit)
+    return native
+
+
+def _append_reverse(parent: etree._Element, edit: EditNode) -> None:
+    displaced = [node for child in edit.children for node in child.displaced]
+    for node in displaced:
+        append_children(create_element(parent, node.schema, node.keys), node, redact=False)
+    reordered = {
+        child.node.schema
+        for child in edit.children
+        if is_order_significant(child.node.schema) and (child.position or child.operation == "remove")
+    }
+    undo = {child.observed: child for child in edit.children}
+    for child in edit.children:
+        schema = child.node.schema
+        is_ordered = child.observed is not None and schema in reordered
+        if not is_ordered and not any(schema.excludes(node.schema) for node in displaced):
+            _undo(create_element(parent, schema, child.node.keys), child)
+    previous: dict[YangNode, ConfigNode] = {}
+    for node in edit.observed.children.values() if edit.observed and reordered else ():
+        if node.schema in reordered:
+            after = previous.get(node.schema)
+            element = _create_positioned(parent, node, ("after", after) if after else None)
+            if node in undo:
+                _undo(element, undo[node])
+            previous[node.schema] = node
+
+
+def _undo(element: etree._Element, edit: EditNode) -> None:
+    kind = edit.node.schema.kind
+    if edit.observed is None and kind != "container":
+        element.set(_OPERATION, "remove")
+    elif edit.observed is not None and (edit.operation != "merge" or kind == "leaf"):
+        if edit.operation == "replace":
+            element.set(_OPERATION, "replace")
+        append_children(element, edit.observed, redact=False)
+    else:
+        _append_reverse(element, edit)
+
+
+def _create_root(schema: YangNode) -> etree._Element:
+    return etree.Element(schema.tag, nsmap={None: schema.namespace, "nc": _NETCONF})  # type: ignore[dict-item]
+
+
+def _create_positioned(
+    parent: etree._Element, node: ConfigNode, position: tuple[str, ConfigNode] | None
+) -> etree._Element:
+    if position is None:
+        return create_element(parent, node.schema, node.keys)
+    side, neighbour = position
+    element = create_element(parent, node.schema, node.keys, prefixes={"yang": _YANG, "k": node.schema.namespace})
+    element.set(f"{{{_YANG}}}insert", side)
+    if node.schema.kind == "leaf-list":
+        element.set(f"{{{_YANG}}}value", neighbour.keys[0])
+    else:
+        quoted = (f'"{value}"' if "'" in value else f"'{value}'" for value in neighbour.keys)
+        predicates = (f"[k:{key}={value}]" for key, value in zip(node.schema.keys, quoted, strict=True))
+        element.set(f"{{{_YANG}}}key", "".join(predicates))
+    return element

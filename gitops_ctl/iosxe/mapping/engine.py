@@ -1,0 +1,116 @@
+"""Validates a resolved `configuration` mapping and renders it as a YANG tree."""
+
+import os
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.iosxe.mapping.data import (
+    DataReader,
+    MappingDiagnostic,
+    describe_pointer,
+    find_unused,
+    report_unknown_key,
+)
+from gitops_ctl.iosxe.mapping.facts import load_facts
+from gitops_ctl.iosxe.mapping.render import TableRenderer
+from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
+
+__all__ = ["InvalidConfiguration", "MappingDiagnostic", "render_configuration", "validate_configuration"]
+
+
+class InvalidConfiguration(Refused):
+    """The configuration cannot be mapped. `diagnostics` has every error; the message has the first."""
+
+    code = ErrorCode.CONFIGURATION_INVALID
+
+    def __init__(self, diagnostics: list[MappingDiagnostic]) -> None:
+        first, more = diagnostics[0], len(diagnostics) - 1
+        message = first.message + (f" (and {more} more)" if more else "")
+        super().__init__(message, subject=first.pointer, hint=first.hint)
+        self.diagnostics = diagnostics
+
+
+def validate_configuration(
+    configuration: JsonObject, *, secret_pointers: Iterable[str] = ()
+) -> list[MappingDiagnostic]:
+    """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked."""
+    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), "")[1]
+
+
+def render_configuration(
+    configuration: JsonObject,
+    *,
+    secrets: Mapping[str, str] | None = None,
+    secret_pointers: Iterable[str] = (),
+    mask: SecretMask | None = None,
+    release: str = "",
+) -> DesiredConfig:
+    """Return the YANG tree that the configuration declares.
+
+    Args:
+        secrets: values from Secrets, by pointer.
+        secret_pointers: places whose Secrets were not read. Such a tree is for display, not for a device.
+        mask: needed if fingerprints are stored; the default is valid in this process only.
+        release: of the device; the newest if empty.
+
+    Raises:
+        InvalidConfiguration: the configuration has errors.
+    """
+    values = {**dict.fromkeys(secret_pointers), **(secrets or {})}
+    root, diagnostics = _render(configuration, values, mask or SecretMask(_get_process_key()), release)
+    if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
+        raise InvalidConfiguration(errors)
+    return root
+
+
+@cache
+def _get_process_key() -> bytes:
+    return os.urandom(32)
+
+
+def _render(
+    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, release: str
+) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+    root = DesiredConfig(load_facts(), mask=mask)
+    diagnostics: list[MappingDiagnostic] = []
+    reader = DataReader(secrets, diagnostics)
+    renderer = TableRenderer(root, release, diagnostics)
+    for key in sorted(configuration, key=str):
+        if key not in list_table_keys():
+            diagnostics.append(report_unknown_key("", str(key), list_table_keys()))
+            continue
+        table = load_table(key)
+        if (data := reader.read(configuration[key], table.shape, f"/{key}")) is not None:
+            renderer.render(table.variants, data, (), (root,))
+            diagnostics.extend(find_unused(data))
+    diagnostics.extend(_finish_tree(root))
+    if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
+        diagnostics.extend(
+            MappingDiagnostic(
+                pointer, f"the secret reference {pointer} points to no single value", "correct the pointer"
+            )
+            for pointer in secrets
+            if pointer not in reader.used_secrets
+        )
+    # Variants of one row can each reject the same value.
+    return root, list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
+
+
+def _finish_tree(node: ConfigNode) -> Iterator[MappingDiagnostic]:
+    """Drop the branches that no row wrote to, and report siblings in different cases of a choice."""
+    in_choices: dict[tuple[tuple[str, str], ...], ConfigNode] = {}
+    for node_id, child in list(node.children.items()):
+        if child.children:
+            yield from _finish_tree(child)
+        if not (child.exists or child.absent or child.children):
+            del node.children[node_id]
+        elif child.exists and child.schema.cases and child.schema.cases not in in_choices:
+            if other := next((other for other in in_choices.values() if other.schema.excludes(child.schema)), None):
+                message = f"{describe_pointer(child.pointer)} cannot be combined with {describe_pointer(other.pointer)}"
+                yield MappingDiagnostic(child.pointer, message, "keep one of the two")
+            in_choices[child.schema.cases] = child

@@ -1,0 +1,211 @@
+"""Templates, paths and conditions of the mapping tables; see docs/reference/mapping-tables.md."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cache, cached_property
+from typing import Final
+
+ETHERNET_TYPES: Final = (
+    *("FastEthernet", "GigabitEthernet", "TwoGigabitEthernet", "FiveGigabitEthernet", "TenGigabitEthernet"),
+    *("TwentyFiveGigE", "FortyGigabitEthernet", "FiftyGigabitEthernet", "HundredGigE", "TwoHundredGigE"),
+    *("FourHundredGigE", "AppGigabitEthernet"),
+)
+_VALUE_SETS: Final = {
+    "@ethernet": ETHERNET_TYPES,
+    "@interface": (*ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI"),
+}
+_ALIASES: Final = {
+    "PortChannel": "Port-channel",
+    "TwentyFiveGigabitEthernet": "TwentyFiveGigE",
+    "HundredGigabitEthernet": "HundredGigE",
+}
+_PLACEHOLDER: Final = re.compile(r"\{([^{}]*)\}")
+_STEP: Final = re.compile(r"((?:\{[^{}]*\}|[^/\[{])+)((?:\[(?:\{[^{}]*\}|[^\]{])*\])*)(?:/|$)")
+_KEY: Final = re.compile(r"\[([\w-]+)=((?:\{[^{}]*\}|[^\]{])*)\]")
+_CONDITION: Final = re.compile(r"(!?)(@release|\^*[\w.#]+)(?:(!=|!~|>=|[=~<])(.*))?")
+
+
+class TableError(ValueError):
+    """A mapping table is malformed."""
+
+
+@dataclass(frozen=True, slots=True)
+class Variable:
+    """A reference to a value: `.`, `#`, `@release`, or keys below the mapping `up` levels above."""
+
+    up: int
+    keys: tuple[str, ...]
+
+    @property
+    def is_key(self) -> bool:
+        return self.keys[0] not in {".", "#", "@release"}
+
+    def __str__(self) -> str:
+        return ".".join(self.keys)
+
+
+OWN_VALUE: Final = Variable(0, (".",))
+POSITION: Final = Variable(0, ("#",))
+RELEASE: Final = Variable(0, ("@release",))
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Placeholder:
+    """A variable in a template. `options` maps each valid value to its spelling in YANG."""
+
+    variable: Variable
+    options: Mapping[str, str] | None
+
+
+@dataclass(frozen=True, eq=False)
+class Template:
+    """Text with placeholders."""
+
+    text: str
+    parts: tuple[str | Placeholder, ...]
+    placeholders: tuple[Placeholder, ...]
+
+    def match(self, text: str) -> list[tuple[Variable, str]] | None:
+        """Return the values that make the template produce `text`, or None if there are none."""
+        matched = self._pattern.fullmatch(text)
+        if matched is None:
+            return None
+        values = []
+        for placeholder, written in zip(self.placeholders, matched.groups(), strict=True):
+            options = placeholder.options
+            value = written if options is None else next(key for key in options if options[key] == written)
+            values.append((placeholder.variable, value))
+        return values
+
+    @cached_property
+    def _pattern(self) -> re.Pattern[str]:
+        pieces = []
+        for part, following in zip(self.parts, (*self.parts[1:], None), strict=False):
+            if isinstance(part, str):
+                pieces.append(re.escape(part))
+            elif part.options is not None:
+                spellings = sorted(part.options.values(), key=len, reverse=True)
+                pieces.append(f"({'|'.join(map(re.escape, spellings))})")
+            elif part.variable == POSITION:
+                pieces.append(r"(\d+)")
+            else:
+                # Two adjacent placeholders are an interface type and its number.
+                pieces.append(r"([A-Za-z-]+)(?=\d)" if isinstance(following, Placeholder) else "(.*?)")
+        return re.compile("".join(pieces), re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class PathStep:
+    """One node of a path, with the values of its keys if it is a list."""
+
+    name: Template
+    keys: Mapping[str, Template]
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class PathTemplate:
+    """A YANG path, from `native` or from the node `up` levels above the base."""
+
+    text: str
+    absolute: bool
+    up: int
+    steps: tuple[PathStep, ...]
+    placeholders: tuple[Placeholder, ...]
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Condition:
+    """A test of one variable. Without an operator it tests that the variable has a value."""
+
+    variable: Variable
+    negated: bool
+    operator: str
+    operands: tuple[str, ...]
+
+    def holds(self, value: str | None) -> bool:
+        if self.variable == RELEASE:
+            # An unknown release counts as the newest.
+            is_newer = not value or _parse_release(value) >= _parse_release(self.operands[0])
+            return is_newer == (self.operator == ">=")
+        if value is None:
+            return self.negated
+        if self.operator == "~":
+            return (re.search(self.operands[0], value) is not None) != self.negated
+        return (not self.operator or value in self.operands) != self.negated
+
+
+def _parse_release(text: str) -> tuple[int, ...]:
+    return tuple(int(number) for number in re.findall(r"\d+", text)[:3])
+
+
+def parse_variable(text: str) -> Variable:
+    """Parse `id`, `^source.port` or `.`."""
+    name = text.lstrip("^")
+    if not name:
+        raise TableError(f"{text!r} names no key")
+    return Variable(len(text) - len(name), (".",) if name == "." else tuple(name.split(".")))
+
+
+@cache
+def parse_template(text: str) -> Template:
+    """Parse text with `{...}` placeholders."""
+    parts: list[str | Placeholder] = []
+    for index, piece in enumerate(_PLACEHOLDER.split(text)):
+        if index % 2:
+            name, has_options, options = piece.partition(":")
+            parts.append(Placeholder(parse_variable(name), dict(_parse_options(options)) if has_options else None))
+        elif piece:
+            parts.append(piece)
+    return Template(text, tuple(parts), tuple(part for part in parts if isinstance(part, Placeholder)))
+
+
+def _parse_options(text: str) -> Iterator[tuple[str, str]]:
+    for option in text.split("|"):
+        if option.startswith("@"):
+            if option not in _VALUE_SETS:
+                raise TableError(f"unknown set of values {option}")
+            yield from ((value, value) for value in _VALUE_SETS[option])
+            yield from (alias for alias in _ALIASES.items() if alias[1] in _VALUE_SETS[option])
+        else:
+            value, is_mapped, spelling = option.partition("=")
+            yield value, spelling if is_mapped else value
+
+
+@cache
+def parse_path(text: str) -> PathTemplate:
+    """Parse a path such as `../neighbor[id={ip}]/remote-as`."""
+    steps: list[PathStep] = []
+    up, position = 0, int(text.startswith("/"))
+    while position < len(text):
+        matched = _STEP.match(text, position)
+        if matched is None:
+            raise TableError(f"cannot read the path {text!r}")
+        position = matched.end()
+        if matched[1] == ".." and steps:
+            steps.pop()
+        elif matched[1] == "..":
+            up += 1
+        elif matched[1] != ".":
+            keys = {key: parse_template(value) for key, value in _KEY.findall(matched[2])}
+            steps.append(PathStep(parse_template(matched[1]), keys))
+    templates = [template for step in steps for template in (step.name, *step.keys.values())]
+    placeholders = tuple(placeholder for template in templates for placeholder in template.placeholders)
+    return PathTemplate(text, text.startswith("/"), up, tuple(steps), placeholders)
+
+
+@cache
+def parse_conditions(text: str) -> tuple[Condition, ...]:
+    """Parse conditions joined by ` && `."""
+    conditions = []
+    for term in text.split(" && ") if text else ():
+        matched = _CONDITION.fullmatch(term.strip())
+        if matched is None:
+            raise TableError(f"cannot read the condition {term!r}")
+        written, operand = matched[3] or "", matched[4] or ""
+        operator = written.removeprefix("!")
+        operands = tuple(dict(_parse_options(operand))) if operator == "=" else (operand,)
+        conditions.append(
+            Condition(parse_variable(matched[2]), bool(matched[1]) or operator != written, operator, operands)
+        )
+    return tuple(conditions)

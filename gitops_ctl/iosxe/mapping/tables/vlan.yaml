@@ -1,0 +1,17 @@
+$at: vlan
+vlans:
+  $list: vlan-list[id={id}]
+  name: name
+  shutdown: shutdown
+  remote_span: remote-span
+  private_vlan_primary: private-vlan/primary
+  private_vlan_community: private-vlan/community
+  private_vlan_isolated: private-vlan/isolated
+  private_vlan_association: {$to: private-vlan/association, $convert: vlan_text}
+  vni: ../configuration-entry[vlan-id={id}]/member/vni
+  access_vfi: ../configuration-entry[vlan-id={id}]/member/access-vfi
+  evpn_instance: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/evi
+  evpn_instance_vni: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/vni
+  evpn_instance_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/protected
+  evpn_instance_profile: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/profile
+  evpn_instance_profile_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/protected

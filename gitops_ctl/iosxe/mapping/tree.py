@@ -1,0 +1,91 @@
+"""A device configuration as a tree of YANG data nodes, desired or observed."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from typing import TypeAlias
+
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.iosxe.mapping.facts import YangNode
+from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.values import normalize_value
+
+NodeId: TypeAlias = tuple[str, ...]
+"""Identifies a node among its siblings: its name, then its normalized keys."""
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class ConfigNode:
+    """One node. Values and keys can be secrets, so there is no repr; use `format_step` and `format_value`.
+
+    Attributes:
+        keys: as written. A leaf-list entry has its value as its only key.
+        exists: False for a desired node that is only the path to nodes that must be absent.
+        absent: the data says that the node must not exist.
+        declared: the data names the node itself, not only something below it.
+        secret: the value, or for an entry a key, is a secret.
+        permanent, keep: the node is not deleted if it existed before; is never deleted.
+        pointer: the place in the data that a desired node comes from.
+        unmapped: the XML of the observed children that no table names, by tag.
+    """
+
+    schema: YangNode
+    node_id: NodeId = ()
+    keys: tuple[str, ...] = ()
+    value: str = ""
+    children: dict[NodeId, "ConfigNode"] = field(default_factory=dict)
+    exists: bool = True
+    absent: bool = False
+    declared: bool = False
+    secret: bool = False
+    write_only: bool = False
+    atomic: bool = False
+    permanent: bool = False
+    keep: bool = False
+    pointer: str = ""
+    unmapped: dict[str, list[bytes]] | None = None
+
+    @property
+    def key(self) -> str:
+        """The top-level key of the data that a desired node comes from."""
+        return self.pointer[1:].partition("/")[0]
+
+    @property
+    def is_default(self) -> bool:
+        """Whether the node is a leaf with the value that applies when it is absent."""
+        default = self.schema.default
+        return default is not None and normalize_value(self.schema, self.value) == normalize_value(self.schema, default)
+
+    def format_step(self, *, secret: bool = False) -> str:
+        """Return `name[key=value]` without secrets."""
+        if not self.keys:
+            return self.schema.name
+        hide_all = secret or self.secret
+        return self.schema.name + "".join(
+            f"[{'.' if leaf is self.schema else leaf.name}={REDACTED if hide_all or leaf.secret else value}]"
+            for leaf, value in zip(self.schema.key_nodes, self.keys, strict=True)
+        )
+
+    def format_value(self, *, secret: bool = False) -> str:
+        """Return the value of a leaf without secrets, or `present` for a node that has no value."""
+        if self.schema.kind != "leaf" or not self.schema.has_value:
+            return "present"
+        return REDACTED if secret or self.secret or self.schema.secret else self.value
+
+
+@dataclass(slots=True, eq=False, repr=False, kw_only=True)
+class DesiredConfig(ConfigNode):
+    """The root of a rendered configuration, with the mask that fingerprints its secrets."""
+
+    mask: SecretMask
+
+
+def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
+    """Return the id of a node, the same for every spelling of its keys."""
+    if not keys:
+        return (name,)
+    return (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
+
+
+def format_path(nodes: Iterable[ConfigNode]) -> str:
+    """Return the YANG path of the last of these nodes, without secrets."""
+    return "".join(f"/{node.format_step()}" for node in nodes)

@@ -1,0 +1,292 @@
+"""Compares a desired tree with a device, limited to what is declared or owned."""
+
+import hashlib
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from typing import Final, TypeAlias
+
+from msgspec.structs import replace
+
+from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, format_path
+from gitops_ctl.iosxe.mapping.values import normalize_value
+from gitops_ctl.iosxe.plan.changes import diff_trees, list_edit_changes
+from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
+from gitops_ctl.iosxe.plan.ordering import order_entries
+from gitops_ctl.iosxe.plan.ownership import Ownership, find_owned_id
+
+__all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "settle_ownership"]
+
+_UNKNOWN: Final = "?"
+_NOTHING: Final = Ownership()
+Trail: TypeAlias = tuple[ConfigNode, ...]
+
+
+@dataclass(slots=True)
+class _NodePlan:
+    """The edit of one node, and its ownership after and during the write."""
+
+    edit: EditNode | None = None
+    owned: Ownership | None = None
+    pending: Ownership | None = None
+
+
+@dataclass(slots=True)
+class _Planner:
+    """`verifying` skips what cannot be checked right after a write: secrets, and what the device adds to an entry."""
+
+    mask: SecretMask
+    verifying: bool = False
+    owned_entries: int = 0
+    removed_entries: int = 0
+    retained: list[str] = field(default_factory=list)
+
+    def plan_children(
+        self, desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership, trail: Trail
+    ) -> tuple[list[EditNode], dict[str, Ownership], dict[str, Ownership]]:
+        wanted = desired.children if desired else {}
+        present = observed.children if observed else {}
+        plans: dict[str, _NodePlan] = {}
+        for node_id, child in wanted.items():
+            owned_id = find_owned_id(child, owned, self.mask)
+            plans[owned_id] = self._plan_node(
+                child, present.get(node_id), owned.children.get(owned_id), observed, trail
+            )
+        is_atomic = not self.verifying and any(node.atomic for node in trail)
+        for node_id, child in present.items() if is_atomic or owned.children.keys() - plans.keys() else ():
+            if node_id in wanted:
+                continue
+            owned_id = find_owned_id(child, owned, self.mask)
+            if owned_id in owned.children:
+                plans[owned_id] = self._plan_node(None, child, owned.children[owned_id], observed, trail)
+            elif is_atomic and _has_settings(child):
+                plans[owned_id] = _NodePlan(EditNode("remove", None, child))
+        edits = [plan.edit for plan in plans.values() if plan.edit]
+        if observed is not None and desired is not None:
+            _add_write_only_siblings(edits, desired, observed)
+            edits = order_entries(_resolve_choices(edits, observed), desired, observed)
+        # Removals come first, so that a value can move from one entry to another in one edit.
+        edits.sort(key=lambda edit: edit.operation != "remove")
+        return (
+            edits,
+            {key: plan.owned for key, plan in plans.items() if plan.owned},
+            {key: plan.pending for key, plan in plans.items() if plan.pending},
+        )
+
+    def _plan_node(
+        self,
+        desired: ConfigNode | None,
+        observed: ConfigNode | None,
+        owned: Ownership | None,
+        observed_parent: ConfigNode | None,
+        trail: Trail,
+    ) -> _NodePlan:
+        if desired is not None and desired.exists:
+            if desired.schema.kind == "leaf":
+                return self._plan_leaf(desired, observed, owned, observed_parent)
+            return self._plan_interior(desired, observed, owned, trail)
+        if observed is None:
+            return _NodePlan()
+        if desired is not None and desired.absent:
+            return _NodePlan(EditNode("remove", desired, observed), pending=owned)
+        if observed.schema.kind != "leaf":
+            return self._plan_undeclared(desired, observed, owned, trail)
+        if owned is None or owned.implicit:
+            return _NodePlan(owned=owned, pending=owned)
+        if owned.keep or observed.is_default or not _is_written(observed, owned):
+            return _NodePlan()
+        return _NodePlan(EditNode("remove", None, observed), pending=owned)
+
+    def _plan_leaf(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
+    ) -> _NodePlan:
+        after = Ownership(key=desired.key, keep=desired.keep)
+        if desired.secret or desired.write_only:
+            after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
+            is_lost = observed is None and (parent is None or (owned is not None and owned.readable))
+            differs = not self.verifying and (is_lost or owned is None or owned.fingerprint != after.fingerprint)
+            claim = None if observed else replace(after, fingerprint=_UNKNOWN)
+            if differs and owned is not None:
+                # If the outcome of the write is lost, neither the old nor the new value may count as written.
+                owned = replace(owned, fingerprint=_UNKNOWN)
+        else:
+            if observed is not None:
+                differs = _normalize(desired) != _normalize(observed)
+            else:
+                differs = not desired.is_default or bool(parent and _find_displaced(desired, parent))
+            claim = replace(after, expected=_hash_value(desired)) if differs else None
+        # A default is not a change, but it is sent with a new parent like every other declared value.
+        is_sent = differs or (parent is None and desired.is_default)
+        pending = claim if owned is None or (owned.expected and differs) else owned
+        return _NodePlan(EditNode("merge", desired, observed) if is_sent else None, after, pending)
+
+    def _plan_interior(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
+    ) -> _NodePlan:
+        edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
+        is_container = desired.schema.kind == "container"
+        preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
+        keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
+        after = Ownership(children, desired.key, keep=keep, atomic=desired.atomic, preexisting=preexisting)
+        # An entry that someone else created becomes ours only when the write has succeeded.
+        before = owned or replace(after, keep=keep or preexisting, atomic=after.atomic and not preexisting)
+        self.owned_entries += bool(owned and desired.keys)
+        edit = None
+        if (observed is None and not is_container) or any(_is_change(child) for child in edits):
+            edit = EditNode("replace" if desired.atomic and observed else "merge", desired, observed, edits)
+        elif observed is None and edits:
+            edit = EditNode("merge", desired, None, edits) if trail and not self.verifying else None
+        return _NodePlan(edit, after, replace(before, children=pending_children))
+
+    def _plan_undeclared(
+        self, absences: ConfigNode | None, observed: ConfigNode, owned: Ownership | None, trail: Trail
+    ) -> _NodePlan:
+        """Plan an interior node that is on the device but that the data does not create."""
+        is_ours = owned is not None and not owned.implicit
+        is_removable = owned is not None and is_ours and not owned.keep and observed.schema.kind != "container"
+        if owned is not None and is_removable:
+            if owned.atomic or not self._holds_foreign(observed, owned):
+                removed = self._count_entries(observed, owned)
+                self.owned_entries += removed
+                self.removed_entries += removed
+                return _NodePlan(EditNode("remove", None, observed), pending=owned)
+            self.retained.append(format_path((*trail, observed)))
+        edits, children, pending_children = self.plan_children(
+            absences, observed, owned or _NOTHING, (*trail, observed)
+        )
+        if is_ours and observed.keys:
+            self.owned_entries += 1
+            self.removed_entries += bool(edits)
+        return _NodePlan(
+            EditNode("merge", None, observed, edits) if edits else None,
+            replace(owned, children=children) if owned and (children or is_removable or owned.implicit) else None,
+            replace(owned, children=pending_children) if owned else None,
+        )
+
+    def _holds_foreign(self, observed: ConfigNode, owned: Ownership) -> bool:
+        if not (observed.unmapped or {}).keys() <= owned.children.keys():
+            return True
+        for child, record in self._pair_children(observed, owned):
+            if record is None or not _is_written(child, record):
+                if _has_settings(child) or child.unmapped:
+                    return True
+            elif not record.atomic and self._holds_foreign(child, record):
+                return True
+        return False
+
+    def _count_entries(self, observed: ConfigNode, owned: Ownership) -> int:
+        pairs = self._pair_children(observed, owned)
+        below = sum(self._count_entries(child, record) for child, record in pairs if record and not record.implicit)
+        return below + bool(observed.keys)
+
+    def _pair_children(self, observed: ConfigNode, owned: Ownership) -> Iterator[tuple[ConfigNode, Ownership | None]]:
+        for child in observed.children.values():
+            yield child, owned.children.get(find_owned_id(child, owned, self.mask))
+
+
+def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
+    """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
+    planner = _Planner(desired.mask)
+    edits, children, pending = planner.plan_children(desired, observed, ownership, ())
+    edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
+    return Plan(
+        changes=tuple(list_edit_changes(edit, ownership, desired.mask)),
+        edit=edit,
+        desired=desired,
+        ownership=Ownership(children),
+        pending_ownership=Ownership(pending),
+        owned_entries=planner.owned_entries,
+        removed_entries=planner.removed_entries,
+        retained=tuple(planner.retained),
+    )
+
+
+def is_applied(plan: Plan, observed: ConfigNode) -> bool:
+    """Return True if the device shows the result of the plan. Secrets are not compared."""
+    planner = _Planner(plan.desired.mask, verifying=True)
+    edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
+    return not any(_is_change(edit) for edit in edits)
+
+
+def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:
+    """Return the record after a successful write, given the configuration that was read back."""
+    return _settle(plan.ownership, plan.edit, observed, plan.desired.mask, is_new=False)
+
+
+def _settle(
+    owned: Ownership, edit: EditNode | None, observed: ConfigNode, mask: SecretMask, *, is_new: bool
+) -> Ownership:
+    children = dict(owned.children)
+    edits = {child.desired: child for child in edit.children} if edit else {}
+    wanted = edit.desired.children if edit and edit.desired else {}
+    for node_id, child in observed.children.items():
+        child_edit = edits.get(wanted[node_id]) if node_id in wanted else None
+        if child_edit is None and not is_new:
+            continue
+        owned_id = find_owned_id(child, owned, mask)
+        is_created = (
+            child_edit is not None
+            and child.schema.kind != "container"
+            and (child_edit.observed is None or child_edit.operation == "replace")
+        )
+        record = children.get(owned_id) or Ownership(key=owned.key, implicit=True)
+        children[owned_id] = _settle(record, child_edit, child, mask, is_new=is_new or is_created)
+    for tag in observed.unmapped or () if is_new else ():
+        children[tag] = Ownership(key=owned.key, implicit=True)
+    return replace(owned, children=children, readable=bool(owned.fingerprint))
+
+
+def _normalize(leaf: ConfigNode) -> str:
+    return normalize_value(leaf.schema, leaf.value)
+
+
+def _hash_value(leaf: ConfigNode) -> str:
+    return hashlib.sha256(_normalize(leaf).encode()).hexdigest()[:6]
+
+
+def _is_written(observed: ConfigNode, owned: Ownership) -> bool:
+    return not owned.expected or owned.expected == _hash_value(observed)
+
+
+def _has_settings(node: ConfigNode) -> bool:
+    if node.schema.kind == "container":
+        return any(_has_settings(child) for child in node.children.values())
+    return not node.is_default
+
+
+def _is_change(edit: EditNode) -> bool:
+    """Return False for an edit that only sets absent leaves to their defaults."""
+    if edit.displaced or edit.observed is not None or edit.desired is None:
+        return True
+    if edit.desired.schema.kind == "container":
+        return any(_is_change(child) for child in edit.children)
+    return not edit.desired.is_default or edit.desired.secret
+
+
+def _find_displaced(desired: ConfigNode, parent: ConfigNode) -> tuple[ConfigNode, ...]:
+    if not desired.schema.cases:
+        return ()
+    return tuple(sibling for sibling in parent.children.values() if desired.schema.excludes(sibling.schema))
+
+
+def _resolve_choices(edits: list[EditNode], observed: ConfigNode) -> list[EditNode]:
+    """Leave out edits of a case that another one displaces: a device refuses two cases in one edit."""
+    displaced: set[ConfigNode] = set()
+    seen = set()
+    for edit in edits:
+        if edit.observed is None and edit.desired is not None and edit.desired.schema.cases not in seen:
+            seen.add(edit.desired.schema.cases)
+            edit.displaced = tuple(node for node in _find_displaced(edit.desired, observed) if node not in displaced)
+            displaced.update(edit.displaced)
+    return [edit for edit in edits if edit.observed not in displaced]
+
+
+def _add_write_only_siblings(edits: list[EditNode], desired: ConfigNode, observed: ConfigNode) -> None:
+    """Send a secret and its encryption type together, because the device has rewritten both."""
+    sent = {edit.desired for edit in edits if edit.desired and edit.desired.schema.kind == "leaf"}
+    if any(leaf.secret or leaf.write_only for leaf in sent):
+        edits.extend(
+            EditNode("merge", child, observed.children.get(node_id))
+            for node_id, child in desired.children.items()
+            if child.schema.kind == "leaf" and child.exists and (child.secret or child.write_only) and child not in sent
+        )

@@ -1,0 +1,101 @@
+"""The plan for one device."""
+
+import hashlib
+from dataclasses import dataclass, field
+from functools import cached_property
+from typing import Final, Literal
+
+import msgspec
+
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
+from gitops_ctl.iosxe.plan.ownership import Ownership
+
+MASS_REMOVAL_ENTRIES: Final = 5
+MASS_REMOVAL_SHARE: Final = 0.25
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """One leaf, or one node without leaves, that differs. No field holds a secret.
+
+    Attributes:
+        steps: the path, one `name[key=value]` per node.
+        pointer: into the configuration; empty for what has left it.
+        key: the top-level key of the configuration.
+        desired, observed: the value, `present` for a node without one, or empty if the node is absent.
+        fingerprint: set for a secret or write-only leaf, whose value is not compared with the device.
+    """
+
+    operation: Literal["create", "update", "remove", "move"]
+    steps: tuple[str, ...]
+    pointer: str
+    key: str
+    desired: str = ""
+    observed: str = ""
+    fingerprint: str = ""
+
+    @property
+    def path(self) -> str:
+        """For example `/vlan/vlan-list[id=10]/name`."""
+        return "/" + "/".join(self.steps)
+
+    @property
+    def is_secret(self) -> bool:
+        return bool(self.fingerprint)
+
+
+@dataclass(slots=True, eq=False, repr=False)
+class EditNode:
+    """One element of the edit. A node that exists on the device is addressed by the device's spelling of its keys.
+
+    Attributes:
+        desired: None for a removal.
+        observed: None for a creation.
+        displaced: observed siblings in another case of a choice, which the device drops when this node is created.
+        position: for a list in user order, `before` or `after` and the entry next to this one.
+    """
+
+    operation: Literal["merge", "replace", "remove"]
+    desired: ConfigNode | None
+    observed: ConfigNode | None
+    children: list["EditNode"] = field(default_factory=list)
+    displaced: tuple[ConfigNode, ...] = ()
+    position: tuple[Literal["before", "after"], ConfigNode] | None = None
+
+    @property
+    def node(self) -> ConfigNode:
+        node = self.observed or self.desired
+        assert node is not None
+        return node
+
+
+@dataclass(frozen=True, eq=False, repr=False)
+class Plan:
+    """What turns the observed configuration into the desired one.
+
+    Attributes:
+        ownership: what is owned once the edit is applied; pass the plan to `settle_ownership` to get the record.
+        pending_ownership: the record to store before the edit is sent. It is right whether or not the edit is applied.
+        owned_entries: list entries that were owned before this plan.
+        removed_entries: those of them that the plan removes or empties.
+        retained: paths of entries that have left the data but stay, because they hold configuration that is not ours.
+    """
+
+    changes: tuple[Change, ...]
+    edit: EditNode
+    desired: DesiredConfig
+    ownership: Ownership
+    pending_ownership: Ownership
+    owned_entries: int
+    removed_entries: int
+    retained: tuple[str, ...]
+
+    @property
+    def is_mass_removal(self) -> bool:
+        return self.removed_entries > max(MASS_REMOVAL_ENTRIES, self.owned_entries * MASS_REMOVAL_SHARE)
+
+    @cached_property
+    def digest(self) -> str:
+        """Identifies exactly these changes."""
+        rows = sorted((c.steps, c.operation, c.desired, c.observed, c.fingerprint) for c in self.changes)
+        return f"sha256:{hashlib.sha256(msgspec.json.encode(rows)).hexdigest()}"

@@ -1,0 +1,97 @@
+"""The record of the YANG nodes that one IOSXEConfig owns on its device."""
+
+import base64
+import binascii
+import zlib
+from collections.abc import Collection
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.tree import ConfigNode
+
+_FORMAT: Final = "1:"
+_HIDDEN: Final = "\t\t"
+_MAX_DECODED_BYTES: Final = 64 << 20
+
+
+class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
+    """An owned node and the owned nodes below it. The root stands for `native`.
+
+    Attributes:
+        children: by node id. An id that holds a secret is replaced by its fingerprint.
+        key: the top-level key of the data that declared the node.
+        keep: only what is below the node is removed when it leaves the data.
+        atomic: the node is removed as a whole.
+        implicit: the device added the node to an entry that we created. It is removed only with that entry.
+        preexisting: the node was on the device before we declared it.
+        fingerprint: of the secret or write-only value that was last written; "?" if that is not known.
+        readable: the device shows this secret or write-only leaf, so its absence is drift.
+        expected: the write of this leaf is not confirmed. It is ours only if the device has the value with this hash.
+    """
+
+    children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
+    key: str = msgspec.field(default="", name="k")
+    keep: bool = msgspec.field(default=False, name="p")
+    atomic: bool = msgspec.field(default=False, name="a")
+    implicit: bool = msgspec.field(default=False, name="i")
+    preexisting: bool = msgspec.field(default=False, name="e")
+    fingerprint: str = msgspec.field(default="", name="f")
+    readable: bool = msgspec.field(default=False, name="r")
+    expected: str = msgspec.field(default="", name="x")
+
+
+def encode_ownership(ownership: Ownership) -> str:
+    """Return the compact form that is stored in status; empty if nothing is owned."""
+    if not ownership.children:
+        return ""
+    return _FORMAT + base64.b64encode(zlib.compress(msgspec.json.encode(ownership, order="sorted"))).decode()
+
+
+def decode_ownership(text: str) -> Ownership:
+    """Read what `encode_ownership` wrote.
+
+    Raises:
+        Refused: the text is damaged or from a newer version.
+    """
+    if not text:
+        return Ownership()
+    try:
+        packed = base64.b64decode(text.removeprefix(_FORMAT), validate=True)
+        return msgspec.json.decode(zlib.decompressobj().decompress(packed, _MAX_DECODED_BYTES), type=Ownership)
+    except (binascii.Error, zlib.error, ValueError, RecursionError):
+        raise Refused(
+            "status.ownership is damaged or was written by a newer version",
+            hint="run the newer worker, or delete the IOSXEConfig so that the Sync creates it again",
+        ) from None
+
+
+def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
+    """Return the key of a node in the `children` of its parent's record."""
+    plain = "\t".join(node.node_id)
+    if not node.keys or (plain in parent.children and not node.secret):
+        return plain
+    # A key can come from a Secret although its leaf is not a secret one, so an observed entry is looked up both ways.
+    hidden = f"{node.node_id[0]}{_HIDDEN}{mask.fingerprint(plain)}"
+    return hidden if node.secret or hidden in parent.children else plain
+
+
+def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[Ownership | None, bool]:
+    """Return the record of a node, and whether its keys are secret."""
+    if not parent.children:
+        return None, False
+    owned_id = find_owned_id(node, parent, mask)
+    return parent.children.get(owned_id), _HIDDEN in owned_id
+
+
+def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:
+    """Forget what these top-level keys declared, without removing it from the device."""
+    children = {}
+    for node_id, child in ownership.children.items():
+        remaining = release_keys(child, keys)
+        if child.key not in keys or any(not below.implicit for below in remaining.children.values()):
+            children[node_id] = remaining
+    return replace(ownership, children=children)

@@ -1,0 +1,1 @@
+"""Reads the IOS-XE YANG modules, which are not part of this repository."""

@@ -1,0 +1,194 @@
+"""`python -m tools.yang.facts YANG_DIR [--check]`: generate yang-facts.json and report rows that name no YANG node."""
+
+import argparse
+import difflib
+import hashlib
+import os
+import sys
+from collections.abc import Iterable
+from pathlib import Path
+
+import msgspec
+import yaml
+
+from gitops_ctl.iosxe.mapping.converters import CONVERTERS
+from gitops_ctl.iosxe.mapping.facts import FACTS_FILE, MODULE_PREFIX, NodeRecord
+from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, PathStep, PathTemplate, TableError, Template
+from gitops_ctl.iosxe.mapping.table import Group, Row, Shape, find_shape, list_table_keys, load_table
+from tools.yang.schema import Modules, SchemaNode
+from tools.yang.types import resolve_default, resolve_type
+
+
+class FactsBuilder:
+    """Walks the tables through the YANG tree and collects the nodes that they reach."""
+
+    def __init__(self, modules: Modules) -> None:
+        self.modules = modules
+        self.problems: list[str] = []
+        self._used: set[SchemaNode] = {modules.native}
+        self._secret: set[SchemaNode] = set()
+        self._compare: dict[SchemaNode, str] = {}
+
+    def add_variants(
+        self,
+        variants: Iterable[Row | Group],
+        shape: Shape,
+        scopes: tuple[Shape, ...],
+        bases: list[SchemaNode],
+        where: str,
+    ) -> None:
+        for variant in variants:
+            inner = (*scopes, shape) if isinstance(variant, Group) else scopes
+            try:
+                targets = self._resolve(variant, shape, inner, bases)
+            except TableError as error:
+                self.problems.append(f"{where}: {variant.path.text}: {error}")
+                continue
+            if isinstance(variant, Group):
+                for key, children in variant.children.items():
+                    self.add_variants(children, shape.children[key], inner, targets, f"{where}.{key}")
+                self.add_variants(variant.also, Shape(), inner, targets, f"{where}.$also")
+            else:
+                self._add_row(variant, shape, scopes, targets)
+
+    def _add_row(self, row: Row, shape: Shape, scopes: tuple[Shape, ...], targets: list[SchemaNode]) -> None:
+        is_secret = shape.secret if row.value is None else _has_secret(row.value, shape, scopes)
+        for target in targets:
+            self._use(target)
+            if is_secret and target.kind.startswith("leaf"):
+                self._secret.add(target)
+            if row.converter and CONVERTERS[row.converter].normalize and target.kind == "leaf":
+                self._compare[target] = row.converter
+
+    def _resolve(
+        self, variant: Row | Group, shape: Shape, scopes: tuple[Shape, ...], bases: list[SchemaNode]
+    ) -> list[SchemaNode]:
+        nodes = list(dict.fromkeys(self._find_start(variant.path, base) for base in bases))
+        for step in variant.path.steps:
+            nodes = _find_children(step, nodes)
+            for node in nodes:
+                for key in node.keys:
+                    if _has_secret(step.keys[key], shape, scopes):
+                        self._secret.add(node.children[key])
+        if isinstance(variant, Group):
+            nodes = [node for node in nodes if not node.kind.startswith("leaf") or not variant.children]
+            for node in nodes:
+                if node.kind != "container":
+                    self._use(node)
+            problem = "the base of a group cannot be a leaf"
+        else:
+            nodes = [node for node in nodes if _can_write(variant, node)]
+            problem = "a row needs a leaf that is no key, a leaf-list, a presence container or a list entry"
+        if not nodes:
+            raise TableError(problem)
+        return nodes
+
+    def _find_start(self, path: PathTemplate, base: SchemaNode) -> SchemaNode:
+        node = self.modules.native if path.absolute else base
+        for _ in range(path.up):
+            if node.parent is None:
+                raise TableError("the path leaves native")
+            node = node.parent
+        return node
+
+    def _use(self, node: SchemaNode | None) -> None:
+        while node is not None and node not in self._used:
+            self._used.update([node, *(node.children[key] for key in node.keys)])
+            node = node.parent
+
+    def format_facts(self) -> bytes:
+        """Return the file, with one line per type and node so that a change gives a small diff."""
+        types: dict[str, bytes] = {}
+        nodes: dict[str, bytes] = {}
+
+        def store(table: dict[str, bytes], name: str, value: object) -> str:
+            encoded = msgspec.json.encode(value)
+            identifier = f"{name}.{hashlib.sha256(encoded).hexdigest()[:6]}"
+            assert table.setdefault(identifier, encoded) == encoded
+            return identifier
+
+        def store_node(node: SchemaNode) -> str:
+            members = resolve_type(node)
+            record = NodeRecord(
+                name=node.name,
+                module=node.module.removeprefix(MODULE_PREFIX),
+                kind=node.kind,
+                keys=node.keys,
+                type=store(types, members[0].base, members) if members else "",
+                default=resolve_default(node),
+                cases=node.cases,
+                user_ordered=node.get("ordered-by") == "user",
+                secret=node in self._secret,
+                compare=self._compare.get(node, ""),
+                children={name: store_node(child) for name, child in node.children.items() if child in self._used},
+            )
+            return store(nodes, node.name, record)
+
+        def format_lines(table: dict[str, bytes]) -> bytes:
+            return b",\n".join(b'"%s":%s' % (key.encode(), value) for key, value in sorted(table.items()))
+
+        root = store_node(self.modules.native)
+        header = f'{{"release":"{self.modules.release}","root":"{root}",\n'.encode()
+        return header + b'"types":{\n%s},\n"nodes":{\n%s}}\n' % (format_lines(types), format_lines(nodes))
+
+
+def _has_secret(template: Template, shape: Shape, scopes: tuple[Shape, ...]) -> bool:
+    return any(find_shape(placeholder.variable, shape, scopes).secret for placeholder in template.placeholders)
+
+
+def _find_children(step: PathStep, parents: list[SchemaNode]) -> list[SchemaNode]:
+    name = step.name
+    if name.placeholders:
+        named = [child for parent in parents for key, child in parent.children.items() if name.match(key) is not None]
+    else:
+        named = [parent.children[name.text] for parent in parents if name.text in parent.children]
+    if not named:
+        similar = difflib.get_close_matches(name.text, parents[0].children, n=4, cutoff=0.5)
+        raise TableError(f"no {name.text} in {parents[0].name}; similar: {', '.join(similar) or 'none'}")
+    nodes = [node for node in named if set(node.keys) == step.keys.keys()]
+    if not nodes:
+        raise TableError(f"{named[0].name} has the keys [{' '.join(named[0].keys)}]")
+    return nodes
+
+
+def _can_write(row: Row, node: SchemaNode) -> bool:
+    if node.kind == "container" or (node.parent is not None and node.name in node.parent.keys):
+        return False
+    last = row.path.steps[-1].name.placeholders if row.path.steps else ()
+    # A value that names the node is not also the value of that node.
+    if row.value is None and node.kind.startswith("leaf") and any(part.variable == OWN_VALUE for part in last):
+        return all(member.base == "empty" for member in resolve_type(node))
+    return True
+
+
+def build_facts(directory: Path) -> tuple[bytes, list[str]]:
+    """Return the content of yang-facts.json and the problems in the tables."""
+    builder = FactsBuilder(Modules(directory))
+    for key in list_table_keys():
+        try:
+            table = load_table(key)
+        except (TableError, yaml.YAMLError) as error:
+            builder.problems.append(f"{key}: {error}")
+        else:
+            builder.add_variants(table.variants, table.shape, (), [builder.modules.native], key)
+    return builder.format_facts(), builder.problems
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("yang", type=Path)
+    parser.add_argument("--check", action="store_true", help="fail if the file is out of date; write nothing")
+    arguments = parser.parse_args()
+    content, problems = build_facts(arguments.yang)
+    if not arguments.check:
+        partial = FACTS_FILE.with_suffix(f".{os.getpid()}")
+        partial.write_bytes(content)
+        partial.replace(FACTS_FILE)
+    elif content != FACTS_FILE.read_bytes():
+        problems.append(f"{FACTS_FILE.name} is out of date")
+    print(*problems, f"{len(list_table_keys())} tables, {len(problems)} problems", sep="\n")
+    return 1 if problems else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
