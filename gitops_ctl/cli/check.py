@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.names import WORKER_GROUP
+from gitops_ctl.api.names import CONFIG_GROUP, WORKER_GROUP
 from gitops_ctl.cli.checktarget import Scope, open_repository, target_of
 from gitops_ctl.cli.findings import FORMS, Findings, write_findings
 from gitops_ctl.cli.topology.options import check_options
@@ -20,7 +20,8 @@ from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.documents.checkcache import CheckCache
-from gitops_ctl.documents.repository import Accepted, CheckReport, CheckRequest, check_repository
+from gitops_ctl.documents.problem import Problem, in_reading_order
+from gitops_ctl.documents.repository import Accepted, CheckRequest, check_repository
 from gitops_ctl.documents.tree import is_document_name
 from gitops_ctl.scheduling.options import Options
 
@@ -109,6 +110,8 @@ def check(  # noqa: PLR0913 - one parameter for each option
     Given files, as a pre-commit hook does, the whole repository is read and findings in these files are shown; `-` reads
     the names from stdin.  What Git ignores is left out unless it is named.  Exit code 0: nothing wrong, or warnings only; 1: errors.
 
+    Raw Network as Code data is resolved and validated, and its resolved files must be up to date.
+
     Without Nodes, inventories are judged as far as they can be without a cluster.
     """
     if cluster and nodes_file is not None:
@@ -125,21 +128,26 @@ def check(  # noqa: PLR0913 - one parameter for each option
         params={_REFERENCES: {"data": {"workerNamespace": options.worker_namespace}}},
         prepare=partial(_register_rules, options, nodes),
         about=_ABOUT,
+        about_shared=frozenset({GroupKind(CONFIG_GROUP, "IOSXEConfig")}),
     )
-    cache = None if no_cache else CheckCache(target.root, scope="\0".join(target.folders))
     try:
         with without_cycle_search():
-            report = check_repository(request, cache=cache)
+            findings = _find_problems(request, target, use_cache=not no_cache)
     except OSError as error:
         raise Refused(f"cannot be read: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)) from error
-    findings = _findings(report, target)
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
 
 
-def _findings(report: CheckReport, target: Scope) -> Findings:
-    """The report with paths as the person sees them from the current folder."""
-    shown = [one for one in report.problems if target.shows(one.file)]
+def _find_problems(request: CheckRequest, target: Scope, *, use_cache: bool) -> Findings:
+    """Check, and return the findings with paths as the person sees them from the current folder."""
+    cache = CheckCache(target.root, scope="\0".join(target.folders)) if use_cache else None
+    report = check_repository(request, cache=cache)
+    shown: Sequence[Problem] = [one for one in report.problems if target.shows(one.file)]
+    if report.data_files or report.config_files:
+        from gitops_ctl.cli.checknac import check_raw_data  # noqa: PLC0415
+
+        shown = in_reading_order([*shown, *check_raw_data(target, report, use_cache=use_cache)])
     prefix = _prefix(target.root)
     return Findings(
         problems=tuple(replace(one, file=prefix + one.file) for one in shown),

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     import pygit2
 
 _STDIN: Final = "-"
+_NAC_INPUT_SUFFIXES: Final = (".tf", ".tftpl", ".tpl")
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +92,11 @@ def _names_from_stdin() -> list[str]:
     return [
         name
         for name in names
-        if is_document_name(name) or has_ignore_name(name) or Path(name).is_symlink() or Path(name, ".git").exists()
+        if is_document_name(name)
+        or has_ignore_name(name)
+        or name.endswith(_NAC_INPUT_SUFFIXES)
+        or Path(name).is_symlink()
+        or Path(name, ".git").exists()
     ]
 
 

@@ -9,7 +9,8 @@ from typing import Final
 import click
 
 import gitops_ctl.cli.rollout.rules
-import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
+import gitops_ctl.cni.holds  # what may hold a TalosCluster
+import gitops_ctl.iosxe.validation.documents  # noqa: F401 - rules and redaction of IOSXEConfigs
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.cli.clusteruid import cluster_uid_of

@@ -20,6 +20,7 @@ def register() -> None:
     # Their import registers what is said about the Talos kinds, about devices, rollouts and their policy, and about required levels.
     import gitops_ctl.cni.checks  # noqa: PLC0415
     import gitops_ctl.cni.holds  # noqa: PLC0415
+    import gitops_ctl.iosxe.validation.documents  # noqa: PLC0415
     import gitops_ctl.rollout.documents.holds  # noqa: PLC0415
     import gitops_ctl.rollout.documents.policy  # noqa: PLC0415
     import gitops_ctl.scheduling.documentrules  # noqa: PLC0415

@@ -9,7 +9,7 @@ import os
 import tempfile
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Final
+from typing import Final, TypeVar
 
 import msgspec
 
@@ -17,6 +17,8 @@ from gitops_ctl import __version__
 from gitops_ctl.documents.filereport import FileReport, Row, report_from
 from gitops_ctl.documents.units import SyncPath
 from gitops_ctl.documents.worktree import Stamp
+
+_RunT = TypeVar("_RunT")
 
 _RACY_NS: Final = 2 * 10**9
 """A file that was written this shortly before the store may have changed since without a new stamp."""
@@ -26,6 +28,7 @@ _PACKAGE: Final = Path(__file__).parent.parent
 _ROOMS: Final = (
     *("core", "api", "documents", "documents/builtin", "trust", "cni", "scheduling"),
     *("fleet", "rollout/documents", "rollout/plan"),
+    *("api/cisco", "nac", "iosxe/validation", "iosxe/mapping", "iosxe/mapping/tables"),
 )
 
 
@@ -89,18 +92,22 @@ class CheckCache:
 
     def load(self) -> StoredRun:
         """The last run; an empty one when there is none, or when the store is damaged."""
+        return self.load_as(StoredRun) or StoredRun()
+
+    def load_as(self, kind: type[_RunT]) -> _RunT | None:
+        """What was saved last; None when there is nothing, or when the store is damaged."""
         try:
             status = self._file.stat()
             if status.st_uid != os.getuid() or status.st_size > _MOST_BYTES:
-                return StoredRun()
+                return None
             digest, _, payload = self._file.read_bytes().partition(b"\n")
             if hashlib.sha256(payload).hexdigest().encode() != digest:
-                return StoredRun()
-            return msgspec.json.decode(payload, type=StoredRun)
+                return None
+            return msgspec.json.decode(payload, type=kind)
         except (OSError, ValueError, msgspec.DecodeError):
-            return StoredRun()
+            return None
 
-    def save(self, run: StoredRun) -> None:
+    def save(self, run: object) -> None:
         """Replace the store in one step; a full disk, a read-only home or a name that is no Unicode only costs speed."""
         try:
             payload = msgspec.json.encode(run)

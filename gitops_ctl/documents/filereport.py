@@ -7,14 +7,14 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.problem import Problem, Severity
 from gitops_ctl.documents.references import Node
 
-_ProblemRow: TypeAlias = tuple[str, str, int, int, int, str, str, Severity, ObjectId | None]
+ProblemRow: TypeAlias = tuple[str, str, int, int, int, str, str, Severity, ObjectId | None]
 
 
 class Row(NamedTuple):
     """A report as it is stored.  Tuples, which msgspec reads and writes by itself: ten thousand are read at every start."""
 
     digest: str
-    problems: tuple[_ProblemRow, ...]
+    problems: tuple[ProblemRow, ...]
     nodes: tuple[Node, ...]
     lines: tuple[int, ...]
     documents: int
@@ -44,7 +44,7 @@ class FileReport(NamedTuple):
     is_data: bool = False
 
     def to_row(self) -> Row:
-        problems = tuple(map(_problem_row, self.problems))
+        problems = tuple(map(encode_problem, self.problems))
         return Row(self.digest, problems, self.nodes, self.lines, self.documents, self.is_data)
 
 
@@ -54,11 +54,12 @@ def report_from(path: str, *, row: Row) -> FileReport:
     Raises:
         KeyError: it names a code that there is not.
     """
-    problems = tuple(_problem(path, one) for one in row.problems) if row.problems else ()
+    problems = tuple(decode_problem(path, one) for one in row.problems) if row.problems else ()
     return FileReport(path, row.digest, problems, row.nodes, row.lines, row.documents, None, row.is_data)
 
 
-def _problem_row(one: Problem) -> _ProblemRow:
+def encode_problem(one: Problem) -> ProblemRow:
+    """Return a problem as it is stored, without its file."""
     return (
         one.code.name,
         one.message,
@@ -72,5 +73,6 @@ def _problem_row(one: Problem) -> _ProblemRow:
     )
 
 
-def _problem(path: str, row: _ProblemRow) -> Problem:
+def decode_problem(path: str, row: ProblemRow) -> Problem:
+    """Return the problem that a row stands for in the file `path`."""
     return Problem(ErrorCode[row[0]], row[1], path, *row[2:])

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from gitops_ctl.api.names import CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
@@ -16,7 +16,7 @@ ROLLOUT = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
 
 def check_ours(document: Document) -> Iterator[Flaw]:
     """What the model of one of our kinds says.  The semantics of a TrustPolicy are checked where trust is decided."""
-    if document.id.group not in (GROUP, ICHOR_GROUP, CISCO_GROUP, OPS_GROUP):
+    if document.id.group not in (GROUP, ICHOR_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP):
         return
     # The models bring pydantic, a third of the start-up time: only for repositories that hold our kinds.
     from gitops_ctl.api.crd import kind_of  # noqa: PLC0415

@@ -1,8 +1,9 @@
 """May a value be shown?  Asked before a message quotes one (promise P9)."""
 
-from collections.abc import Mapping
-from typing import Final
+from collections.abc import Callable, Iterable, Mapping
+from typing import Final, TypeAlias
 
+from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, text_at
 from gitops_ctl.core.redact import redact_object
 from gitops_ctl.documents.pointer import pointer_of, steps_of
@@ -11,6 +12,21 @@ _KINDS: Final = ("Secret", "SecretList")
 _VALUES: Final = ("data", "stringData")
 _DEVICE_CONFIGURATION: Final = ("/spec/source/inline/", "/spec/cli/")
 """Secrets of devices have names such as `key` and `name`, which only the mapping tables tell from others."""
+
+CompareSpecs: TypeAlias = Callable[[JsonObject, JsonObject], Iterable[tuple[str, JsonValue, JsonValue]]]
+"""From two versions of an object to (pointer, old value, new value), with secrets redacted."""
+
+_SPEC_COMPARISONS: Final[dict[GroupKind, tuple[tuple[str, ...], CompareSpecs]]] = {}
+
+
+def register_spec_comparison(group_kind: GroupKind, members: tuple[str, ...], compare: CompareSpecs) -> None:
+    """Let a domain compare these members of a kind's spec, because only it knows which of their values are secret."""
+    _SPEC_COMPARISONS[group_kind] = members, compare
+
+
+def find_spec_comparison(group_kind: GroupKind) -> tuple[tuple[str, ...], CompareSpecs] | None:
+    """Return the members and the function that were registered for a kind."""
+    return _SPEC_COMPARISONS.get(group_kind)
 
 
 def is_sensitive(tree: JsonObject, pointer: str) -> bool:

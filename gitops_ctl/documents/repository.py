@@ -7,6 +7,7 @@ first file that has to be read.
 import hashlib
 import json
 import os
+from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -18,6 +19,7 @@ from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.checkcache import CheckCache, StoredRun, digest_of, program_key
 from gitops_ctl.documents.filereport import FileReport
+from gitops_ctl.documents.nacdata import drop_template_problems
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.references import Node, check_references
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
@@ -55,6 +57,7 @@ class CheckRequest:
         processes: how many at most; None for one per core.
         prepare: called before the first file is checked; registers the rules of higher rooms.
         about: kinds that rules between documents begin with; files without them are not read for such rules.
+        about_shared: the same for kinds whose rules only compare documents that refer to the same object.
     """
 
     root: Path
@@ -67,6 +70,7 @@ class CheckRequest:
     processes: int | None = None
     prepare: Callable[[], None] | None = None
     about: frozenset[GroupKind] = frozenset()
+    about_shared: frozenset[GroupKind] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +83,10 @@ class CheckReport:
     checked: int
     hidden: tuple[str, ...] = ()
     server_only: tuple[str, ...] = ()
+    data_files: tuple[str, ...] = ()
+    """Files with raw Network as Code data."""
+    config_files: tuple[str, ...] = ()
+    """Files that declare an IOSXEConfig."""
 
 
 @dataclass(slots=True)
@@ -127,15 +135,28 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
     reports |= {report.path: report for report in fresh}
     shown = [reports[file.path] for file in files.shown]
     hidden = [reports[file.path] for file in files.hidden]
-    problems = [*files.problems, *(problem for report in shown for problem in report.problems)]
-    problems = _with_between(request, shown, hidden, problems, files.units)
+    return _build_report(request, files, shown, hidden, checked=len(missing))
+
+
+def _build_report(
+    request: CheckRequest, files: _Files, shown: Sequence[FileReport], hidden: Sequence[FileReport], *, checked: int
+) -> CheckReport:
+    data_files = tuple(report.path for report in shown if report.is_data)
+    in_files = drop_template_problems(
+        (problem for report in shown for problem in report.problems),
+        data_files=data_files,
+        read=lambda file: (request.root / file).read_bytes(),
+    )
+    problems = _with_between(request, shown, hidden, [*files.problems, *in_files], files.units)
     return CheckReport(
         problems=in_reading_order(_with_reader(one, files.units) for one in in_charts(problems)),
         files=len(shown),
         documents=sum(report.documents for report in shown),
-        checked=len(missing),
+        checked=checked,
         hidden=tuple(file.path for file in files.hidden),
         server_only=_server_only(request),
+        data_files=data_files,
+        config_files=tuple(report.path for report in _having(shown, lambda node: node.id.kind == "IOSXEConfig")),
     )
 
 
@@ -279,7 +300,8 @@ def _between(root: Path, shown: Sequence[FileReport], *, declared: frozenset[Obj
 
 def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Problem]) -> list[Problem]:
     """With what the rules between documents say; the files that they look at are read once more, whatever is known of them."""
-    first = _having(shown, lambda node: node.id.group_kind in request.about)
+    sharing = _find_sharing(shown, request.about_shared)
+    first = _having(shown, lambda node: node.id.group_kind in request.about or node.id in sharing)
     if not first:
         return found
     if request.prepare is not None:
@@ -291,6 +313,20 @@ def _with_set(request: CheckRequest, shown: Sequence[FileReport], found: list[Pr
     others = [report.path for report in _having(shown, lambda node: node.id in wanted) if report not in first]
     said = judge_set([*documents, *_documents(request.root, others)])
     return [*without_echoes(found, said), *said]
+
+
+def _find_sharing(shown: Sequence[FileReport], kinds: frozenset[GroupKind]) -> set[ObjectId]:
+    """Documents of these kinds that refer to the same object as another one; a Sync may supply the namespace."""
+    uses = [
+        (node.id, (reference.target.kind, reference.target.name))
+        for report in shown
+        for node in report.nodes
+        if node.references and node.id.group_kind in kinds
+        for reference in node.references
+        if not reference.orders
+    ]
+    counts = Counter(target for _, target in uses)
+    return {name for name, target in uses if counts[target] > 1}
 
 
 def _documents(root: Path, paths: Iterable[str]) -> list["Document"]:

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from gitops_ctl.api import patterns
-from gitops_ctl.api.names import API_VERSION, CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
+from gitops_ctl.api.names import API_VERSION, CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
@@ -21,7 +21,7 @@ from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.problem import Problem
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
 
-_OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP)
+_OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP)
 _DNS_NAMED = {
     "": ("ConfigMap", "Namespace", "PersistentVolumeClaim", "Pod", "Secret", "Service", "ServiceAccount"),
     "apps": ("DaemonSet", "Deployment", "StatefulSet"),

@@ -7,6 +7,7 @@ Rules (forges.md, section 11.3):
   * Runs in a process of its own with bounds (`pullchild`), and asks no cluster for anything.
 """
 
+import stat
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -31,13 +32,14 @@ from gitops_ctl.documents.references import Node, references_of
 from gitops_ctl.documents.schema import SchemaCatalog, is_crd
 from gitops_ctl.documents.setrules import judge_set
 from gitops_ctl.documents.tree import CONTROL_FOLDER, TreeFile, has_ignore_name, is_document_name
+from gitops_ctl.documents.treerules import check_tree
 from gitops_ctl.documents.unitcheck import UnitChecker
 from gitops_ctl.documents.units import OldVersions
 from gitops_ctl.git.history import merge_bases
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import FileEntry, PathChange, TreeLimits, tree_changes, walk_tree
 from gitops_ctl.source.pullneeds import brought_in, needs_of
-from gitops_ctl.source.pullplans import plans_of
+from gitops_ctl.source.pullplans import list_device_changes, plans_of
 from gitops_ctl.source.pullreport import (
     MOST_PATHS,
     MOST_TOUCHED,
@@ -64,6 +66,7 @@ DEVICES: Final = frozenset({DEVICE, TALOS_MACHINE})
 
 _TALOS_CLUSTER: Final = GroupKind(ICHOR_GROUP, "TalosCluster")
 _SIGNATURE: Final = pygit2.Signature("gitops-ctl", "gitops-ctl@invalid", 0, 0)
+_Revision: TypeAlias = tuple[DocumentSet, Sequence[FileEntry]]
 _Key: TypeAlias = tuple[str, str, str, str, ObjectId | None]
 
 
@@ -103,8 +106,6 @@ class _Check:
         store, order = self._store, self._order
         policy = Policies(store, path=order.policy_path, cache=Bounded(2)).at(order.base)
         base_tree = store.links(order.base).tree
-        for _ in walk_tree(store, store.links(order.head).tree, limits=self._limits):
-            pass  # its bounds; libgit2's merge knows none
         merged = self._merged(base_tree)
         base_files = list(walk_tree(store, base_tree, limits=self._limits))
         head_files = list(walk_tree(store, merged.tree, limits=self._limits))
@@ -113,6 +114,7 @@ class _Check:
         head = self._set(head_files, ignores)
         changed = tree_changes(store, merged.before, merged.tree)
         problems = [*self._problems(base, head, head_files), *self._control(changed, policy)]
+        problems += self._data_problems((base, base_files), (head, head_files))
         findings, errors, warnings = findings_of(in_reading_order(problems))
         brought = brought_in(store, request=self._request(merged), policy=policy)
         documents = BlobDocuments(store, cache=self._cache, policy_path=order.policy_path)
@@ -121,6 +123,7 @@ class _Check:
         touched = list(_touched(base, head)) if trusted else []
         plans = plans_of(touched, base, head, now=order.now)
         devices = tuple(sorted(_devices(touched, base, head) | plans.devices))
+        device_changes, device_change_count = list_device_changes(base, head) if touched else ((), 0)
         return PullReport(
             findings=findings,
             errors=errors,
@@ -139,10 +142,14 @@ class _Check:
             device_count=len(devices),
             plans=plans.shown,
             plan_count=plans.count,
+            device_changes=device_changes,
+            device_change_count=device_change_count,
         )
 
     def _merged(self, base_tree: str) -> _Merged:
         store, order = self._store, self._order
+        for _ in walk_tree(store, store.links(order.head).tree, limits=self._limits):
+            pass  # its bounds; libgit2's merge knows none
         began = merge_bases(store, order.base, order.head)
         if len(began) == 1:
             # libgit2 would look for it by the file `shallow`, which also names commits whose parents have come since.
@@ -187,6 +194,17 @@ class _Check:
         for document in (*head.documents, *head.twins):
             if (document.file, document.blob) not in same:
                 yield from checker.check(document, before=old.of(document))
+
+    def _data_problems(self, base: _Revision, head: _Revision) -> list[Problem]:
+        """What is wrong in the head's raw data and not in the base's, which is only read if there is something."""
+
+        def check(documents: DocumentSet, files: Sequence[FileEntry]) -> list[Problem]:
+            blobs = {file.path: file.id for file in files if stat.S_ISREG(file.mode)}
+            return check_tree(documents, paths=blobs.keys(), read=lambda path: self._store.blob(blobs[path]))
+
+        found = check(*head)
+        known = {_key(problem) for problem in check(*base)} if found else set()
+        return [one for one in found if _key(one) not in known]
 
     def _control(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Problem]:
         """Trust policies and consents that the change brings: looked at as documents, never used."""

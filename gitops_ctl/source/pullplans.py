@@ -18,6 +18,11 @@ from gitops_ctl.documents.collection import DocumentSet
 MOST_PLANS: Final = 10
 MOST_LINES: Final = 20
 _LINE: Final = 500
+MAX_DEVICE_GROUPS: Final = 30
+MAX_GROUP_DEVICES: Final = 20
+MAX_GROUP_LINES: Final = 60
+_DEVICE_LINE: Final = 300
+_DEVICE_CHARACTERS: Final = 35_000
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,12 +46,26 @@ class PullPlan:
     lines: tuple[str, ...]
 
 
+@dataclass(frozen=True, slots=True)
+class DeviceChanges:
+    """Changes of configuration that the same devices get; the counts include what is left out."""
+
+    devices: tuple[str, ...]
+    device_count: int
+    lines: tuple[str, ...]
+    line_count: int
+
+
 Foresee: TypeAlias = Callable[[JsonObject, tuple[JsonObject, ...], datetime], Foreseen]
 """From an object, all documents beside it, and the time, to its plan; raises GitopsError when it cannot be foreseen."""
 
 Compare: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[PullPlan]]
 """From the documents of base and merge to plans of objects that change through other documents too."""
 
+CompareDevices: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[tuple[Sequence[str], Sequence[str]]]]
+"""From the documents of base and merge to groups of (devices, lines), the most important group first."""
+
+_DEVICE_COMPARISONS: Final[dict[str, CompareDevices]] = {}
 _PLANNED: Final[dict[GroupKind, Foresee]] = {}
 _COMPARED: Final[dict[str, Compare]] = {}
 
@@ -54,6 +73,26 @@ _COMPARED: Final[dict[str, Compare]] = {}
 def register_comparison(name: str, compare: Compare) -> None:
     """Say how the plans of a domain are foreseen from all documents together."""
     _COMPARED[name] = compare
+
+
+def register_device_comparison(name: str, compare: CompareDevices) -> None:
+    """Say how the changes to the configuration of devices are listed."""
+    _DEVICE_COMPARISONS[name] = compare
+
+
+def list_device_changes(base: DocumentSet, head: DocumentSet) -> tuple[tuple[DeviceChanges, ...], int]:
+    """Return the groups of changes that fit into a comment, and the number of all groups."""
+    groups = [group for compare in _DEVICE_COMPARISONS.values() for group in compare(base, head)]
+    shown: list[DeviceChanges] = []
+    room = _DEVICE_CHARACTERS
+    for devices, lines in groups[:MAX_DEVICE_GROUPS]:
+        names = tuple(devices[:MAX_GROUP_DEVICES])
+        kept = tuple(cut(line, limit=_DEVICE_LINE) for line in lines[:MAX_GROUP_LINES])
+        room -= sum(map(len, (*names, *kept)))
+        if room < 0 and shown:
+            break
+        shown.append(DeviceChanges(names, len(devices), kept, len(lines)))
+    return tuple(shown), len(groups)
 
 
 def register_plan(group_kind: GroupKind, foresee: Foresee) -> None:

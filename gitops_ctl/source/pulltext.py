@@ -4,11 +4,13 @@ Texts of files and commits are foreign: they stand inside code spans, cut and wi
 format, mention, link nor close anything.  The same report gives the same text: there is no time in it.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Final
 
 from gitops_ctl.forge.neutral import StatusState
-from gitops_ctl.forge.text import code
+from gitops_ctl.forge.text import code, plain
+from gitops_ctl.source.pullplans import DeviceChanges
 from gitops_ctl.source.pullreport import Finding, Need, PullReport, Unaccepted
 
 MARKER: Final = "<!-- gitops-ctl:check -->"
@@ -17,6 +19,7 @@ CONTEXT: Final = "gitops-ctl/check"
 
 _MESSAGE: Final = 500
 _SHOWN_PERSONS: Final = 20
+_UNFOLDED_LINES: Final = 15
 
 
 def check_status(report: PullReport) -> tuple[StatusState, str]:
@@ -145,7 +148,38 @@ def _touched(report: PullReport) -> Iterator[str]:
     more = report.touched_count - len(report.touched)
     if more > 0:
         yield f"- and {more} more objects"
+    yield from _device_changes(report)
     yield from _plans(report)
+
+
+def _device_changes(report: PullReport) -> Iterator[str]:
+    if not report.device_changes:
+        return
+    yield ""
+    yield "### Device configuration"
+    for group in report.device_changes:
+        yield ""
+        yield f"**{counted(group.device_count, 'device')}:** {_listed(group.devices, group.device_count)}"
+        yield ""
+        yield _format_change_block(group)
+    more = report.device_change_count - len(report.device_changes)
+    if more > 0:
+        yield ""
+        yield f"Left out: {counted(more, 'more group')} of changes; `gitops-ctl nac diff` shows everything."
+
+
+def _format_change_block(group: DeviceChanges) -> str:
+    """One piece of text, so that the size limit of the comment never cuts it open."""
+    lines = [plain(line) for line in group.lines]
+    if group.line_count > len(lines):
+        lines.append(f"# and {group.line_count - len(lines)} more; gitops-ctl nac diff shows everything")
+    text = "\n".join(lines)
+    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", text))])
+    block = f"{fence}diff\n{text}\n{fence}"
+    # Lines with `!` change what may be written to a device, and must be seen without a click.
+    if len(lines) <= _UNFOLDED_LINES or any(line.startswith("!") for line in lines):
+        return block
+    return f"<details><summary>{counted(group.line_count, 'change')}</summary>\n\n{block}\n\n</details>"
 
 
 def _plans(report: PullReport) -> Iterator[str]:

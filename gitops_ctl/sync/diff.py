@@ -9,8 +9,10 @@ from dataclasses import dataclass
 from difflib import unified_diff
 from typing import Final
 
+from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.core.redact import REDACTED, redact_object
+from gitops_ctl.documents.redaction import find_spec_comparison
 
 _SERVER_METADATA: Final = frozenset(
     {"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "deletionTimestamp", "selfLink"}
@@ -30,13 +32,18 @@ class Difference:
 def differences(live: JsonObject, wanted: JsonObject) -> tuple[Difference, ...]:
     """Every place where two versions of an object differ, status and server metadata left out, in document order."""
     found: list[Difference] = []
-    _compare(_comparable(live), _comparable(wanted), "", found)
+    members, compare_specs = find_spec_comparison(GroupVersionKind.of(wanted).group_kind) or ((), None)
+    _compare(_comparable(live, without=members), _comparable(wanted, without=members), "", found)
+    if compare_specs is not None:
+        found.extend(Difference(*difference) for difference in compare_specs(live, wanted))
     return tuple(found)
 
 
-def _comparable(tree: JsonObject) -> JsonObject:
+def _comparable(tree: JsonObject, *, without: tuple[str, ...]) -> JsonObject:
     metadata = {key: value for key, value in object_at(tree, "metadata").items() if key not in _SERVER_METADATA}
     body = {key: value for key, value in tree.items() if key not in ("status", "metadata")}
+    if without:
+        body["spec"] = {key: value for key, value in object_at(tree, "spec").items() if key not in without}
     return {**body, "metadata": metadata}
 
 

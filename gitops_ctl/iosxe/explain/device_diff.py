@@ -1,0 +1,130 @@
+"""Compares what two revisions ask of each device. No result holds a secret or the text of a CLI block."""
+
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
+from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.iosxe.mapping.tree import DesiredConfig
+from gitops_ctl.iosxe.plan.diff import Change, diff_trees
+
+_NOTHING: Final = read_device_spec({})
+_POLICY_EFFECTS: Final = {
+    "revert": "the configuration is written to the device",
+    "report": "nothing is written to the device",
+    "pause": "the device is not contacted",
+}
+_PAIRING_KEYS: Final[tuple[Callable[[DeviceSpec], object], ...]] = (
+    lambda spec: (spec.id, spec.file),
+    lambda spec: spec.id,
+    lambda spec: spec.id.name,
+)
+"""Each Sync may declare the same identity, a file may move, and raw data that was never resolved has no namespace."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceDiff:
+    """The differences of one IOSXEConfig.
+
+    Attributes:
+        notes: what changes besides the configuration, such as the drift policy and CLI blocks.
+        error: why the configurations cannot be compared; `changes` is then empty.
+    """
+
+    namespace: str
+    name: str
+    device: str
+    notes: tuple[str, ...] = ()
+    changes: tuple[Change, ...] = ()
+    error: str = ""
+
+
+def compare_fleets(before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]) -> list[DeviceDiff]:
+    """Return the objects that differ, by namespace and name."""
+    diffs = (compare_specs(old, new) for old, new in _pair_specs(before, after))
+    return sorted(
+        (diff for diff in diffs if diff.notes or diff.changes or diff.error),
+        key=lambda diff: (diff.namespace, diff.name),
+    )
+
+
+def _pair_specs(
+    before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]
+) -> Iterator[tuple[DeviceSpec | None, DeviceSpec | None]]:
+    for find_key in _PAIRING_KEYS:
+        waiting: dict[object, list[DeviceSpec]] = {}
+        for old in before:
+            waiting.setdefault(find_key(old), []).append(old)
+        unpaired = []
+        for new in after:
+            candidates = waiting.get(find_key(new))
+            if candidates and (candidates[0].id == new.id or not (candidates[0].file and new.file)):
+                yield candidates.pop(0), new
+            else:
+                unpaired.append(new)
+        before, after = [old for candidates in waiting.values() for old in candidates], unpaired
+    yield from ((old, None) for old in before)
+    yield from ((None, new) for new in after)
+
+
+def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
+    """Compare two versions of one object; None stands for one that does not exist."""
+    spec = new or old
+    assert spec is not None
+    names = spec.id.namespace, spec.id.name, spec.device
+    if new is None:
+        return DeviceDiff(*names, ("the IOSXEConfig is removed; the device keeps its configuration",))
+    notes = (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new))
+    try:
+        return DeviceDiff(*names, notes, compare_configurations(old or _NOTHING, new))
+    except InvalidConfiguration as error:
+        return DeviceDiff(*names, notes, error=error.message)
+
+
+def compare_configurations(old: DeviceSpec, new: DeviceSpec) -> tuple[Change, ...]:
+    """Return the leaves that differ. A secret from a Secret differs if it comes from another Secret or key.
+
+    Raises:
+        InvalidConfiguration: one of the two cannot be mapped.
+    """
+    # Compared as JSON, because for Python `true` equals 1.
+    if old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration):
+        return ()
+    try:
+        trees = [render_configuration(spec.configuration, secrets=spec.secrets) for spec in (old, new)]
+    except InvalidConfiguration:
+        # The name of a key is no valid stand-in for every leaf, for example for an address.
+        trees = [_render_without_secrets(spec) for spec in (old, new)]
+    return diff_trees(*trees)
+
+
+def _render_without_secrets(spec: DeviceSpec) -> DesiredConfig:
+    return render_configuration(spec.configuration, secret_pointers=spec.secrets)
+
+
+def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]:
+    policy = new.settings["driftPolicy"]
+    effect = _POLICY_EFFECTS.get(policy, "this is no valid policy")
+    if old is None:
+        yield f"the IOSXEConfig is new, with driftPolicy {policy}: {effect}"
+    elif old.settings["driftPolicy"] != policy:
+        yield f"driftPolicy: {old.settings['driftPolicy']} -> {policy}: {effect}"
+    before = {"deviceRef": new.device} if old is None else old.settings
+    for name in sorted({*before, *new.settings} - {"driftPolicy"}):
+        if before.get(name) != new.settings.get(name):
+            yield f"{name}: {before.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
+    for secret in sorted(set(new.secrets.values()) - set((old or _NOTHING).secrets.values())):
+        name, _, key = secret.partition("/")
+        yield f"a value is read from the key {key} of the Secret {name}"
+
+
+def _describe_cli(old: DeviceSpec, new: DeviceSpec) -> Iterable[str]:
+    for name, content in new.cli.items():
+        if old.cli.get(name) != content:
+            action = "changed" if name in old.cli else "added"
+            yield f"CLI block {name} is {action}: it is sent as text and never compared"
+    for name in old.cli:
+        if name not in new.cli:
+            yield f"CLI block {name} is removed: its commands stay on the device"

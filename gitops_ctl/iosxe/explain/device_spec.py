@@ -1,0 +1,90 @@
+"""What one revision asks of one device, from an IOSXEConfig or from resolved raw data."""
+
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
+from gitops_ctl.documents.collection import DocumentSet
+from gitops_ctl.iosxe.validation.discovery import FoundProject
+from gitops_ctl.nac.export import DEFAULT_SECRET_NAME
+from gitops_ctl.nac.model import ResolvedDevice
+
+_KIND: Final = "IOSXEConfig"
+_SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
+_CONSENTS: Final = (ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceSpec:
+    """The parts of an IOSXEConfig that a reviewer needs to see.
+
+    Attributes:
+        device: the name of the CiscoDevice.
+        secrets: `secret/key` by pointer into the configuration.
+        cli: the content of each block by name, in order.
+        settings: fields of the spec and consent annotations that are set, as text.
+    """
+
+    id: ObjectId
+    device: str
+    file: str
+    configuration: JsonObject = field(repr=False)
+    secrets: Mapping[str, str] = field(default_factory=dict)
+    cli: Mapping[str, str] = field(default_factory=dict, repr=False)
+    settings: Mapping[str, str] = field(default_factory=dict)
+
+
+def read_device_spec(tree: JsonObject, *, file: str = "") -> DeviceSpec:
+    """Read an IOSXEConfig, which need not be valid."""
+    spec, annotations = object_at(tree, "spec"), object_at(tree, "metadata", "annotations")
+    values = {"driftPolicy": "report", "deviceRef": text_at(spec, "deviceRef", "name")}
+    values |= {name: str(spec[name]).lower() for name in _SETTINGS if name in spec}
+    values |= {name: text_at(annotations, name) for name in _CONSENTS if name in annotations}
+    return DeviceSpec(
+        id=ObjectId(CONFIG_GROUP, _KIND, text_at(tree, "metadata", "namespace"), text_at(tree, "metadata", "name")),
+        device=text_at(spec, "deviceRef", "name"),
+        file=file,
+        configuration=object_at(spec, "source", "inline"),
+        secrets={
+            text_at(ref, "pointer"): f"{text_at(ref, 'name')}/{text_at(ref, 'key')}"
+            for ref in objects_at(spec, "secretRefs")
+        },
+        cli={text_at(block, "name"): text_at(block, "content") for block in objects_at(spec, "cli")},
+        settings=values,
+    )
+
+
+def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
+    """Read every IOSXEConfig of a revision."""
+    return [
+        read_device_spec(document.tree, file=document.file)
+        for document in (*documents.documents, *documents.twins)
+        if (document.id.group, document.id.kind) == (CONFIG_GROUP, _KIND)
+    ]
+
+
+def apply_raw_data(specs: Iterable[DeviceSpec], found: FoundProject) -> list[DeviceSpec]:
+    """Return the specs as they would be after `nac resolve` has written the files of a project."""
+    written = {document.file for document in found.documents}
+    result = []
+    own: dict[str, list[DeviceSpec]] = {}
+    for spec in specs:
+        (own.setdefault(spec.id.name, []) if spec.file in written else result).append(spec)
+    for device in found.project.devices:
+        name = device.object_name
+        new = read_device_spec({"metadata": {"name": name}, "spec": {"deviceRef": {"name": name}}})
+        result += [_replace_content(spec, device) for spec in own.get(name, [new])]
+    return result
+
+
+def _replace_content(spec: DeviceSpec, device: ResolvedDevice) -> DeviceSpec:
+    secret_name = next((value.partition("/")[0] for value in spec.secrets.values()), DEFAULT_SECRET_NAME)
+    return replace(
+        spec,
+        configuration=device.configuration,
+        secrets={secret.pointer: f"{secret_name}/{secret.key}" for secret in device.secrets},
+        cli={block.name: block.content for block in device.cli},
+    )

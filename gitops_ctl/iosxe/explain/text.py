@@ -1,0 +1,63 @@
+"""Formats differences of devices as lines for people, and folds those that several devices share."""
+
+import json
+from collections import Counter
+from collections.abc import Sequence
+
+from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
+from gitops_ctl.iosxe.plan.diff import Change
+
+
+def format_change(change: Change) -> str:
+    """Return one line that starts with `+`, `-` or `~`."""
+    desired, observed = _format_value(change.desired), _format_value(change.observed)
+    match change.operation:
+        case "create":
+            return f"+ {change.path}{desired and f': {desired}'}"
+        case "remove":
+            return f"- {change.path}{observed and f': {observed}'}"
+        case "move":
+            return f"~ {change.path}: moves {change.desired}"
+        case _:
+            return f"~ {change.path}: {observed or '(none)'} -> {desired or '(none)'}"
+
+
+def _format_value(value: str) -> str:
+    """Quote what would be ambiguous; a node without a value shows none."""
+    if value in ("", "present"):
+        return ""
+    is_plain = value.isprintable() and value == value.strip() and "->" not in value and not value.startswith('"')
+    return value if is_plain else json.dumps(value, ensure_ascii=False)
+
+
+def format_diff(diff: DeviceDiff) -> list[str]:
+    """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
+    notes = [*diff.notes, f"the configuration cannot be compared: {diff.error}"] if diff.error else diff.notes
+    return [*(f"! {note}" for note in notes), *map(format_change, diff.changes)]
+
+
+def fold_diffs(diffs: Sequence[DeviceDiff]) -> list[tuple[list[str], list[str]]]:
+    """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
+    names = _name_devices(diffs)
+    devices_by_line: dict[tuple[str, int], list[int]] = {}
+    for position, diff in enumerate(diffs):
+        # Entries with a redacted key give equal lines, which must not merge.
+        seen: Counter[str] = Counter()
+        for line in format_diff(diff):
+            seen[line] += 1
+            devices_by_line.setdefault((line, seen[line]), []).append(position)
+    groups: dict[tuple[int, ...], list[str]] = {}
+    for (line, _), positions in devices_by_line.items():
+        groups.setdefault(tuple(positions), []).append(line)
+    ordered = sorted(groups.items(), key=lambda group: (not group[1][0].startswith("!"), -len(group[0])))
+    return [([names[position] for position in positions], lines) for positions, lines in ordered]
+
+
+def _name_devices(diffs: Sequence[DeviceDiff]) -> list[str]:
+    """The device, with the namespace and the name of the object only where they tell something."""
+    has_namespaces = len({diff.namespace for diff in diffs} - {""}) > 1
+    return [
+        (f"{diff.namespace}/" if has_namespaces and diff.namespace else "")
+        + (diff.name if diff.device in ("", diff.name) else f"{diff.device} ({diff.name})")
+        for diff in diffs
+    ]

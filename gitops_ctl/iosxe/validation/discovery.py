@@ -1,0 +1,68 @@
+"""Finds the Network as Code projects of a repository without being told where they are.
+
+A resolved file names its project. Raw data that no resolved file accounts for is grouped by the usual layouts.
+"""
+
+import posixpath
+from collections.abc import Callable, Collection, Iterable, Iterator
+from dataclasses import dataclass
+from typing import TypeAlias
+
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.nac.export import find_source
+from gitops_ctl.nac.files import ProjectFiles
+from gitops_ctl.nac.model import ResolvedProject
+
+Resolve: TypeAlias = Callable[[ProjectFiles, str], ResolvedProject]
+
+
+@dataclass(frozen=True, slots=True)
+class FoundProject:
+    """A resolved project, the documents that were written from it, and data files in it that it does not read."""
+
+    project: ResolvedProject
+    documents: tuple[Document, ...]
+    unread_files: tuple[str, ...]
+
+
+def find_projects(
+    files: ProjectFiles, *, documents: Iterable[Document], data_files: Collection[str], resolve: Resolve
+) -> Iterator[FoundProject]:
+    """Resolve each project once: first those that resolved files name, then the remaining data."""
+    by_source: dict[str, list[Document]] = {}
+    for document in documents:
+        if (source := find_source(document.file, document.tree)) is not None:
+            by_source.setdefault(source, []).append(document)
+    found = {source: resolve(files, source) for source in sorted(by_source)}
+    read = {path for project in found.values() for path in project.input_files}
+    unread: dict[str, list[str]] = {}
+    directories = {posixpath.dirname(path) for path in data_files}
+    for path in sorted(data_files):
+        if path in read:
+            continue
+        root = _guess_root(files, path, directories)
+        # A project that stopped at an error has not read all of its files.
+        root = next((one for one in found if found[one].has_errors and _is_below(path, one)), root)
+        if root not in found:
+            found[root] = resolve(files, root)
+            read.update(found[root].input_files)
+        if path not in read and not found[root].has_errors:
+            unread.setdefault(root, []).append(path)
+    for root, project in found.items():
+        yield FoundProject(project, tuple(by_source.get(root, ())), tuple(unread.get(root, ())))
+
+
+def _guess_root(files: ProjectFiles, path: str, data_directories: Collection[str]) -> str:
+    """The nearest Terraform root, else the parent of the nearest `data`, else the topmost directory with data."""
+    above = [path[:end] for end in range(len(path) - 1, 0, -1) if path[end] == "/"] + [""]
+    for directory in above:
+        if any(name.endswith(".tf") for name in files.list_directory(directory)):
+            return directory
+    for directory in above:
+        if posixpath.basename(directory) == "data":
+            return posixpath.dirname(directory)
+    return next(directory for directory in reversed(above) if directory in data_directories)
+
+
+def _is_below(path: str, directory: str) -> bool:
+    return not directory or path.startswith(f"{directory}/")

@@ -1,0 +1,61 @@
+"""Registers the rules for IOSXEConfig documents. Import it in every process that checks or compares documents.
+
+The mapping engine is imported with the first IOSXEConfig, so that other repositories do not pay for it.
+"""
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Final
+
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.redaction import register_spec_comparison
+from gitops_ctl.documents.references import Reference, register_references
+from gitops_ctl.documents.rules import register_check
+from gitops_ctl.documents.setrules import SetRule, register_set_rule
+from gitops_ctl.documents.shape import Flaw
+
+IOSXE_CONFIG: Final = GroupKind(CONFIG_GROUP, "IOSXEConfig")
+
+
+def _check_config(document: Document) -> Iterable[Flaw]:
+    from gitops_ctl.iosxe.validation.spec import check_spec  # noqa: PLC0415
+
+    return check_spec(document)
+
+
+def _compare_specs(live: JsonObject, wanted: JsonObject) -> Iterable[tuple[str, JsonValue, JsonValue]]:
+    from gitops_ctl.iosxe.explain.spec_diff import list_spec_differences  # noqa: PLC0415
+
+    return list_spec_differences(live, wanted)
+
+
+def _find_device_reference(tree: JsonObject) -> Iterator[Reference]:
+    if name := text_at(tree, "spec", "deviceRef", "name"):
+        device = ObjectId(CISCO_GROUP, "CiscoDevice", text_at(tree, "metadata", "namespace"), name)
+        yield Reference(device, "/spec/deviceRef/name")
+
+
+def _find_overlaps(documents: Sequence[Document], namespace: str) -> Iterator[Problem]:
+    """Two objects may configure one device only if their top-level keys are disjoint."""
+    owners: dict[tuple[str, str, str], Document] = {}
+    for document in documents:
+        device = text_at(document.tree, "spec", "deviceRef", "name")
+        if document.id.group_kind != IOSXE_CONFIG or not device:
+            continue
+        for key in object_at(document.tree, "spec", "source", "inline"):
+            owner = owners.setdefault((document.id.namespace or namespace, device, key), document)
+            if owner.id != document.id:
+                message = f"{owner.id} in {owner.file} also configures {key} of the device {device}"
+                pointer = pointer_of(("spec", "source", "inline", key))
+                yield document.problem(Flaw(ErrorCode.RULE, message, pointer, f"keep {key} in one of the two objects"))
+
+
+register_check(IOSXE_CONFIG, _check_config)
+register_references(IOSXE_CONFIG, _find_device_reference)
+register_set_rule("iosxe-overlap", SetRule(IOSXE_CONFIG, lambda _documents: frozenset(), _find_overlaps))
+register_spec_comparison(IOSXE_CONFIG, ("source", "cli"), _compare_specs)

@@ -1,0 +1,85 @@
+"""Checks the raw data of a repository, and that its resolved files are up to date."""
+
+import posixpath
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.iosxe.validation.discovery import FoundProject, Resolve, find_projects
+from gitops_ctl.iosxe.validation.project import validate_project
+from gitops_ctl.nac.export import SOURCE_ANNOTATION, find_stale_files
+from gitops_ctl.nac.files import ProjectFiles
+
+MAX_STALE_FINDINGS: Final = 10
+"""Per directory. One changed group makes the file of every device stale, and one command fixes them all."""
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectReport:
+    """The findings of one project, and its raw and resolved files: a change to any of them can cause each finding."""
+
+    files: tuple[str, ...]
+    problems: tuple[Problem, ...]
+
+
+def check_projects(
+    files: ProjectFiles,
+    *,
+    documents: Iterable[Document],
+    data_files: Collection[str],
+    resolve: Resolve,
+    needs_resolved_files: bool,
+) -> list[ProjectReport]:
+    """Check every project.
+
+    A project without any resolved file is an error if `needs_resolved_files`, and otherwise a warning: a repository
+    that is still deployed by Terraform can be checked too.
+    """
+    reports = []
+    for found in find_projects(files, documents=documents, data_files=data_files, resolve=resolve):
+        problems = tuple(_check_project(found, files, needs_resolved_files=needs_resolved_files))
+        paths = (*found.project.input_files, *found.unread_files, *(document.file for document in found.documents))
+        reports.append(ProjectReport(paths, problems))
+    return reports
+
+
+def _check_project(found: FoundProject, files: ProjectFiles, *, needs_resolved_files: bool) -> Iterator[Problem]:
+    project, root = found.project, found.project.root
+    is_outside = f"{root}/".startswith("../") or root.startswith("/")
+    if is_outside or not (files.is_directory(root) or files.is_file(root)):
+        yield from _fold([_report_lost_source(document, root) for document in found.documents])
+        return
+    problems = validate_project(project)
+    yield from problems
+    for path in found.unread_files:
+        message = f"the project in {root or '.'} does not read this file"
+        hint = "move it into the project's data, or list it in .gitops-ctlignore"
+        yield Problem(ErrorCode.NAC_DATA_INVALID, message, path, hint=hint, severity="warning")
+    if any(problem.is_error for problem in problems):
+        return
+    for directory in sorted({posixpath.dirname(document.file) for document in found.documents}):
+        yield from _fold(find_stale_files(project, files, directory))
+    if project.devices and not found.documents:
+        yield Problem(
+            ErrorCode.NAC_RESOLVED_STALE,
+            "no resolved file was written from this data, so none of it reaches a device",
+            *project.devices[0].origin,
+            hint=f"run gitops-ctl nac resolve {root or '.'} --write DIR, with a DIR that a Sync reads",
+            severity="error" if needs_resolved_files else "warning",
+        )
+
+
+def _report_lost_source(document: Document, root: str) -> Problem:
+    message = f"the file was resolved from {root}, which is not in the repository"
+    hint = f"resolve the data again from its new place, delete the file, or remove the annotation {SOURCE_ANNOTATION}"
+    return Problem(ErrorCode.NAC_RESOLVED_STALE, message, document.file, hint=hint)
+
+
+def _fold(problems: Sequence[Problem]) -> list[Problem]:
+    shown = list(problems[:MAX_STALE_FINDINGS])
+    if more := len(problems) - len(shown):
+        shown[-1] = replace(shown[-1], message=f"{shown[-1].message}; {more} more files are not up to date")
+    return shown
