@@ -122,6 +122,10 @@ def _normalize_community(text: str) -> str:
     return "{}:{}".format(*divmod(int(text), 2**16)) if re.fullmatch(r"[0-9]{1,10}", text) else text
 
 
+def _format_clock_time(value: JsonValue) -> str:
+    return re.sub(r"^0(?=[0-9])", "", str(value))
+
+
 CONVERTERS: Final[dict[str, Converter]] = {
     # {ids, ranges} to "10,20,110-119"
     "vlan_set": Converter(
@@ -133,6 +137,8 @@ CONVERTERS: Final[dict[str, Converter]] = {
     "vlan_text": Converter(str, str, _normalize_vlans),
     # "00:00:5e:00:53:01" to "0000.5e00.5301"
     "dotted_mac": Converter(_format_dotted_mac, str),
+    # "02:00" to "2:00", as a device returns it
+    "clock_time": Converter(_format_clock_time, str, _format_clock_time),
     # A BGP community, which a device may return as one number: 4259840001 is 65000:1
     "community": Converter(str, str, _normalize_community),
 }

@@ -1,0 +1,13 @@
+$at: ip/dhcp
+compatibility_suboption_link_selection: compatibility/suboption/link-selection
+compatibility_suboption_server_override: compatibility/suboption/server-override
+relay_information_trust_all: relay/information/trust-all
+relay_information_option_default: relay/information/option/option-default
+relay_information_option_vpn: relay/information/option/vpn
+relay_bootp_ignore: relay/bootp/ignore
+snooping: snooping
+snooping_information_option: snooping-conf/snooping/information/option
+snooping_information_option_allow_untrusted: snooping-conf/snooping/information/options/option/allow-untrusted
+snooping_information_option_format_remote_id_hostname: snooping-conf/snooping/information/options/option/format/remote-id/hostname
+snooping_information_option_format_remote_id_string: snooping-conf/snooping/information/options/option/format/remote-id/string
+snooping_vlans: {$items: "snooping-conf/snooping/vlan-v2[id={.}]", $convert: vlan_ids}

@@ -1,0 +1,81 @@
+$at: event/manager
+session_cli_username: session/cli/username/username_in_word_set
+session_cli_username_privilege: session/cli/username/privilege_set
+history_size_events: history/size/events
+history_size_traps: history/size/traps
+directory_user_policy: directory/user/policy
+detector_routing_bootup_delay: detector/routing/bootup-delay
+detector_rpc_max_sessions: detector/rpc/max-sessions  # module 0.1.0 only
+scheduler_applet_thread_class:
+  $at: scheduler/applet/thread/class
+  classes: {$items: "{.:default}"}
+  number: number
+environment_variables:
+  $list: environment[name={name}]
+  value: value
+applets:
+  $list: applet[name={name}]
+  authorization: authorization
+  class: class
+  description: description
+  event:
+    $at: event
+    cli:
+      $at: cli
+      pattern: pattern
+      skip: skip
+      sync: sync
+    syslog:
+      $at: syslog-choice
+      pattern: pattern
+      occurs: occurs
+      period: period-set
+      maxrun: maxrun-set
+      ratelimit: ratelimit-set
+    timer_cron:
+      $at: timer-choice/cron
+      cron_entry: cron-entry
+      name: name
+      maxrun: maxrun-set
+      ratelimit: ratelimit-set
+    timer_watchdog:
+      $at: timer-choice/watchdog
+      time: time-set
+      name: name
+      maxrun: maxrun-set
+      ratelimit: ratelimit-set
+  actions:
+    $list: action-config/action[name={sequence}]
+    cli_command: cli-choice/command
+    wait: wait
+    continue_statement: continue
+    else_statement: else
+    end_statement: end
+    exit_statement: exit
+    string_trim: string/trim
+    string_first:
+      $at: string/first
+      string: string-op-1
+      substring: string-op-2
+    foreach:
+      $at: foreach
+      loop_variable: loopvar
+      list_variable: iterator
+      delimiter: delimiter
+    if_statement:
+      $at: if
+      operand1: string-op-1
+      operator: keyword
+      operand2: string-op-2
+    regexp:
+      $at: regexp-option
+      pattern: string-pattern
+      input: string-input
+      match_variable: string-match
+      submatch1: string-submatch1
+      submatch2: string-submatch2
+      submatch3: string-submatch3
+    set:
+      $at: set
+      variable_name: varname
+      variable_value: value

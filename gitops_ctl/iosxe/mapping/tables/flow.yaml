@@ -1,0 +1,80 @@
+$at: flow
+exporters:
+  $list: exporter[name={name}]
+  description: description
+  destination_ip: destination/ipdest/ip
+  export_protocol: export-protocol
+  option_application_attributes_timeout: option/application-attributes/timeout
+  option_application_table_timeout: option/application-table/timeout
+  option_interface_table_timeout: option/interface-table/timeout
+  option_sampler_table: option/sampler-table
+  option_vrf_table_timeout: option/vrf-table/timeout
+  source_loopback: source/Loopback
+  source_gigabit_ethernet: source/GigabitEthernet
+  source_two_gigabit_ethernet: source/TwoGigabitEthernet
+  source_five_gigabit_ethernet: source/FiveGigabitEthernet
+  source_ten_gigabit_ethernet: source/TenGigabitEthernet
+  source_twenty_five_gigabit_ethernet: source/TwentyFiveGigE
+  source_forty_gigabit_ethernet: source/FortyGigabitEthernet
+  source_hundred_gigabit_ethernet: source/HundredGigE
+  source_vlan: source/Vlan
+  source_port_channel: source/Port-channel
+  transport_udp: transport/udp
+  template_data_timeout: template/data/timeout
+  ttl: ttl
+monitors:
+  $list: monitor[name={name}]
+  description: description
+  exporters: {$items: "exporter[name={.}]"}
+  cache_timeout_active: cache/timeout/active
+  cache_timeout_inactive: cache/timeout/inactive
+  record: record/type
+records:
+  $list: record[name={name}]
+  description: description
+  match:
+    $at: match
+    application_name: application/name
+    connection_client_ipv4_address: connection/client/ipv4/address
+    connection_client_ipv6_address: connection/client/ipv6/address
+    connection_server_ipv4_address: connection/server/ipv4/address
+    connection_server_ipv6_address: connection/server/ipv6/address
+    connection_server_transport_port: connection/server/transport/port
+    datalink_vlan: datalink/vlan
+    flow_direction: flow/direction
+    flow_observation_point: flow/observation/point
+    interface_input: interface/input
+    ipv4_destination_address: ipv4/destination/address
+    ipv4_protocol: ipv4/protocol
+    ipv4_source_address: ipv4/source/address
+    ipv4_tos: ipv4/tos
+    ipv4_version: ipv4/version
+    ipv6_destination_address: ipv6/destination/address
+    ipv6_protocol: ipv6/protocol
+    ipv6_source_address: ipv6/source/address
+    ipv6_version: ipv6/version
+    routing_vrf_input: routing/vrf/input
+    transport_destination_port: transport/destination-port
+    transport_source_port: transport/source-port
+    vxlan_vnid: vxlan/vnid
+    vxlan_vtep_input: vxlan/vtep/input
+    vxlan_vtep_output: vxlan/vtep/output
+    datalink_mac_source_address_input: datalink/mac/source/address/input
+    datalink_mac_destination_address_input: datalink/mac/destination/address/input
+    datalink_source_vlan_id: datalink/source-vlan-id
+    datalink_destination_vlan_id: datalink/destination-vlan-id
+    ipv4_ttl: ipv4/ttl
+  collect:
+    $at: collect
+    connection_initiator: connection/initiator
+    connection_new_connections: connection/new-connections
+    connection_server_counter_bytes_network_long: connection/server/counter/bytes/network/long
+    connection_server_counter_packets_long: connection/server/counter/packets/long
+    counter_bytes_long: counter/bytes/long
+    counter_packets_long: counter/packets/long
+    datalink_mac_source_address_input: datalink/mac/source/address/input
+    flow_direction: flow/direction
+    interface_output: interface/output
+    timestamp_absolute_first: timestamp/absolute/first
+    timestamp_absolute_last: timestamp/absolute/last
+    transport_tcp_flags: transport/tcp/flags

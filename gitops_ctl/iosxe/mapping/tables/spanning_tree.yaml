@@ -1,0 +1,24 @@
+$at: spanning-tree
+mode: mode
+logging: logging
+loopguard_default: loopguard/default
+portfast_default: portfast/default
+portfast_bpduguard_default: portfast/bpduguard/default
+extend_system_id: {$to: extend/system-id, $permanent: always}
+mst_instances:
+  $list: mst/configuration/instance[id={id}]
+  vlans: {$items: vlan-ids, $convert: vlan_ids, $default: 1-4093}
+# To delete an entry of this list is `no spanning-tree vlan`: it turns the protocol off for that VLAN.
+vlans:
+  - $list: vlan[id={id}]
+    $when: "!vlans"
+    $permanent: always
+    priority: priority
+  - $list: .
+    $when: vlans
+    $shared: true
+    vlans:
+      - {$items: "vlan[id={.}]", $convert: vlan_ids, $permanent: always}
+      - {$items: "vlan[id={.}]/priority", $convert: vlan_ids, $value: "{priority}"}
+disabled:
+  vlans: {$items: "vlan[id={.}]", $convert: vlan_ids, $value: false}
