@@ -1,5 +1,6 @@
 """Puts the two planes of a device worker together from what the command line says (rollouts.md, section 17.1)."""
 
+import asyncio
 import secrets
 import uuid
 from collections.abc import Callable
@@ -18,7 +19,14 @@ from gitops_ctl.device.worker.networkroom import NetworkRoom
 from gitops_ctl.device.worker.noderoom import NodeRoom
 from gitops_ctl.device.worker.place import Equipment, Intervals, Served
 from gitops_ctl.device.worker.secretreader import SecretReader
+from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.worker.mask_key import MaskKeyFile
+from gitops_ctl.iosxe.worker.worker import ConfigController
+from gitops_ctl.kube.events import EventRecorder
 from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.telemetry.devicemetrics import DeviceMetrics
+
+_CONTROLLER = "gitops-ctl.dev/device-worker"
 
 
 async def served_by(client: KubeClient, settings: Settings, *, counted: Callable[[str, bool], None]) -> Served:
@@ -88,6 +96,49 @@ def make_room(served: Served, settings: Settings, journal: Journal | None) -> Ne
         allow=settings.image_source_allow,
     )
     return NetworkRoom(equipment, executor=None if settings.read_only else Executor(equipment))
+
+
+class NetworkWorker:
+    """The network plane: upgrades and device configuration, which share devices, credentials and the mutation Lease."""
+
+    def __init__(self, room: NetworkRoom, settings: Settings, metrics: DeviceMetrics) -> None:
+        equipment = room.equipment
+        self.room = room
+        self.configs = ConfigController(
+            ConfigDependencies(
+                devices=room,
+                netconf=NetconfClient(),
+                events=EventRecorder(equipment.client, instance=equipment.who.pod_name, controller=_CONTROLLER),
+                load_mask_key=MaskKeyFile(settings.journal_dir).load,
+                observe_write=metrics.observe_config_write,
+            )
+        )
+
+    async def run(self) -> None:
+        """Run both until `stop`; if one fails, end the other."""
+        tasks = [asyncio.create_task(part.run()) for part in (self.room, self.configs)]
+        try:
+            await asyncio.gather(*tasks)
+        finally:
+            for task in tasks:
+                task.cancel()
+            await asyncio.gather(*tasks, return_exceptions=True)
+
+    def stop(self) -> None:
+        """Begin nothing new and end."""
+        self.room.stop()
+        self.configs.stop()
+
+
+def add_configuration(
+    room: NetworkRoom | NodeRoom, settings: Settings, metrics: DeviceMetrics
+) -> NetworkWorker | NodeRoom:
+    """Return what the process runs: on the network plane, the room together with the IOSXEConfig controller."""
+    if isinstance(room, NodeRoom):
+        return room
+    worker = NetworkWorker(room, settings, metrics)
+    metrics.count_configs = worker.configs.count_phases
+    return worker
 
 
 def new_uuid() -> str:

@@ -64,7 +64,7 @@ def _seconds(name: str, default: float, text: str, *, least: float = 0.1) -> Cal
     type=click.Path(file_okay=False, path_type=Path),
     default=Path("/var/lib/gitops-ctl/journal"),
     show_default=True,
-    help="Journal of claims; it has to outlive the worker.",
+    help="Journal of claims and key for fingerprints of secrets; it has to outlive the worker.",
 )
 @click.option(
     "--spool-dir",
@@ -106,7 +106,7 @@ def _seconds(name: str, default: float, text: str, *, least: float = 0.1) -> Cal
 @click.option("--metrics-address", default="", help="Serve /metrics here; off when left out.")
 @click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
 def device(*, log_level: str, **given: Any) -> int:
-    """Look at the devices of a namespace and carry out what their upgrades ask for, until SIGTERM."""
+    """Look at the devices of a namespace and carry out their configuration and their upgrades, until SIGTERM."""
     forbid_core_dumps()
     configure_logs(json_lines=not sys.stderr.isatty(), level=log_level)
     given["image_source_allow"] = tuple(given["image_source_allow"])
@@ -140,6 +140,7 @@ async def run_worker(settings: Settings) -> int:
         served = await unless_asked(asked, step=deviceplanes.served_by(client, settings, counted=metrics.count))
         with deviceplanes.journal_of(settings) as journal:
             room = deviceplanes.make_room(served, settings, journal)
+            worker = deviceplanes.add_configuration(room, settings, metrics)
             async with Endpoints(_apps(settings, room, metrics)) as endpoints:
                 log.info(
                     "working",
@@ -148,7 +149,7 @@ async def run_worker(settings: Settings) -> int:
                     pod=served.who.pod_name,
                     **endpoints.addresses,
                 )
-                await work_until(asked, room, clock=client.clock, observe_lag=metrics.loop_lag_seconds.observe)
+                await work_until(asked, worker, clock=client.clock, observe_lag=metrics.loop_lag_seconds.observe)
     return 0
 
 
@@ -168,3 +169,4 @@ def _count(room: "NetworkRoom | NodeRoom", metrics: DeviceMetrics) -> None:
         material = place.material
         states["unseen" if material is None else "unusable" if material.problem else "loaded"] += 1
     metrics.set_devices(states)
+    metrics.refresh_configs()

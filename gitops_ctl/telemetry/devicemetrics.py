@@ -15,6 +15,7 @@ class DeviceMetrics:
 
     def __init__(self, *, requests: Callable[[], Mapping[tuple[str, str], int]] = dict) -> None:
         """`requests` gives how often each verb was sent for each resource of the cluster since the start."""
+        self.count_configs: Callable[[], Mapping[str, int]] = dict
         self.registry = CollectorRegistry()
         self.registry.register(Requests(requests))
         self.devices = Gauge(
@@ -25,8 +26,21 @@ class DeviceMetrics:
         )
         self.looks = Counter(
             "gitops_ctl_device_worker_looks",
-            "Looks at devices, by what for (sample, preflight, node) and whether they went well.",
+            "Looks at devices, by what for (sample, preflight, node, config) and whether they went well.",
             ["duty", "result"],
+            registry=self.registry,
+        )
+        self.configs = Gauge(
+            "gitops_ctl_device_worker_configs",
+            "IOSXEConfigs of the namespace, by phase.",
+            ["phase"],
+            registry=self.registry,
+        )
+        self.config_write_seconds = Histogram(
+            "gitops_ctl_device_worker_config_write_seconds",
+            "Duration of configuration transactions, by trigger and result.",
+            ["trigger", "result"],
+            buckets=SECONDS,
             registry=self.registry,
         )
         self.loop_lag_seconds = Histogram(
@@ -44,6 +58,16 @@ class DeviceMetrics:
         """Set how many devices are in each state."""
         for state in DEVICE_STATES:
             self.devices.labels(state).set(states.get(state, 0))
+
+    def refresh_configs(self) -> None:
+        """Set how many IOSXEConfigs are in each phase, as `count_configs` says."""
+        self.configs.clear()
+        for phase, count in self.count_configs().items():
+            self.configs.labels(phase).set(count)
+
+    def observe_config_write(self, trigger: str, result: str, seconds: float) -> None:
+        """Count one configuration transaction."""
+        self.config_write_seconds.labels(trigger, result).observe(seconds)
 
     def render(self) -> bytes:
         """The text exposition of every metric."""

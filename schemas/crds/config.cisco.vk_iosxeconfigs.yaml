@@ -194,7 +194,7 @@ spec:
                       minLength: 1
                       type: string
                     content:
-                      maxLength: 65536
+                      maxLength: 60000
                       minLength: 1
                       type: string
                   required:
@@ -292,6 +292,8 @@ spec:
                 maxLength: 35
                 pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
                 type: string
+                description: When the device was last read. While nothing changes, this is updated once an hour, not after
+                  every check.
               deviceRelease:
                 maxLength: 256
                 type: string

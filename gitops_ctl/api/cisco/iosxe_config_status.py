@@ -205,6 +205,7 @@ class IOSXEConfigStatus(Model):
     last_applied_commit: CommitId | None = None
     last_applied_hash: Digest | None = None
     last_device_check: Timestamp | None = None
+    """When the device was last read. While nothing changes, this is updated once an hour, not after every check."""
     device_release: ShortText | None = None
     unsaved: bool | None = None
     """The last write is in the running configuration, but not yet in the startup configuration."""

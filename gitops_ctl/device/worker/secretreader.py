@@ -22,6 +22,7 @@ class SecretSeen:
     version: str
     labels: Mapping[str, str]
     data: Mapping[str, bytes] = field(repr=False)
+    type: str = ""
 
 
 class SecretReader:
@@ -47,6 +48,7 @@ class SecretReader:
             version=text_at(metadata, "resourceVersion"),
             labels=texts_at(metadata, "labels"),
             data={key: _decoded(value) for key, value in texts_at(tree, "data").items()},
+            type=text_at(tree, "type"),
         )
 
 

@@ -1,0 +1,179 @@
+"""Decide what follows from a comparison with the device. No I/O."""
+
+from dataclasses import dataclass, replace
+from datetime import datetime
+from enum import Enum, auto
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, IOSXEConfigStatus, Outcome, PublishedPlan
+from gitops_ctl.core.moment import from_rfc3339
+from gitops_ctl.iosxe.worker.model import Readiness, Trigger
+from gitops_ctl.iosxe.worker.transaction_model import Mode, Reason
+
+INVALID_REASON: Final = "ConfigurationInvalid"
+IN_SYNC: Final = Readiness("InSync", "InSync", "the device has the declared configuration", "Ready")
+PAUSED: Final = Readiness("Paused", "Paused", "driftPolicy is pause: the device is not contacted", "Ready")
+
+
+class Action(Enum):
+    """What the reconciler does after it has published the plan."""
+
+    NONE = auto()
+    AWAIT_GRANT = auto()
+    BLOCK = auto()
+    """Like AWAIT_GRANT, but tell the manager to give the slot to another device."""
+    ADOPT = auto()
+    """Record ownership of a configuration that the device already has."""
+    WRITE = auto()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DecisionInputs:
+    """The facts of one reconcile.
+
+    Attributes:
+        is_requested: the `requested-at` annotation has a value that is not answered yet.
+    """
+
+    spec: IOSXEConfigSpec
+    status: IOSXEConfigStatus
+    plan: PublishedPlan
+    mode: Mode
+    secrets_version: str
+    is_requested: bool
+    is_read_only: bool
+    now: datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """An action, the state to show before it is taken, and why the device differs."""
+
+    action: Action
+    readiness: Readiness
+    trigger: Trigger = "Change"
+
+
+def decide(inputs: DecisionInputs) -> Decision:
+    """Return the next step for an object that is not paused and has no unfinished write."""
+    plan = inputs.plan
+    if inputs.spec.drift_policy == "report":
+        message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
+        drifted = Readiness("Drifted", "DriftDetected", message, "Ready")
+        return Decision(Action.NONE, drifted if plan.counts.total else IN_SYNC, "Drift")
+    if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_requested:
+        return Decision(Action.NONE, describe_failure(failure))
+    if plan.counts.total == 0:
+        return _decide_in_sync(inputs)
+    trigger = _find_trigger(inputs)
+    decision = _find_obstacle(inputs, trigger) or Decision(
+        Action.WRITE, Readiness("Planning", "Progressing", _count_changes(plan))
+    )
+    if trigger == "Drift":
+        decision = replace(decision, readiness=replace(decision.readiness, phase="Drifted"))
+    return replace(decision, trigger=trigger)
+
+
+def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
+    """Return the outcome if the device refused or rolled back this generation, which is then not sent again."""
+    outcome = status.outcome
+    if outcome is None or outcome.generation != generation or outcome.reason == INVALID_REASON:
+        return None
+    return outcome if outcome.result in ("Failed", "RolledBack") else None
+
+
+def is_settled(status: IOSXEConfigStatus, generation: int) -> bool:
+    """Return True if the device is known to have had this generation."""
+    outcome = status.outcome
+    return outcome is not None and outcome.generation == generation and outcome.result in ("Applied", "Unchanged")
+
+
+def describe_failure(outcome: Outcome) -> Readiness:
+    """Return the state of a generation that failed."""
+    place = f"{outcome.pointer}: " if outcome.pointer else ""
+    advice = "commit a fix, or send it again with `gitops-ctl reconcile`"
+    return Readiness("Failed", outcome.reason, f"{place}{outcome.message}; {advice}", "Stalled")
+
+
+def describe_grant(grant: Grant | None, generation: int) -> Readiness:
+    """Return the state of an object whose grant does not permit a write."""
+    if grant is None or grant.generation != generation:
+        return Readiness("Pending", "GrantPending", "waiting for the manager to grant this generation")
+    state: Final = "Stalled" if grant.state == "Halted" else "Reconciling"
+    return Readiness("Pending", grant.reason or grant.state, grant.message, state)
+
+
+def permits_plan(grant: Grant | None, plan: PublishedPlan, mode: Mode) -> bool:
+    """Return True if the grant covers exactly this plan: its generation, its consents and the opt-in."""
+    if grant is None or not grant.permits_write(plan.generation):
+        return False
+    if _lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes:
+        return False
+    return all(grant.has_consent(consent, plan.digest) for consent in plan.consents_needed)
+
+
+def _decide_in_sync(inputs: DecisionInputs) -> Decision:
+    status, generation = inputs.status, inputs.plan.generation
+    if inputs.is_read_only:
+        return Decision(Action.NONE, IN_SYNC)
+    if status.grant is None or not status.grant.permits_write(generation):
+        if is_settled(status, generation):
+            return Decision(Action.NONE, IN_SYNC)
+        return Decision(Action.AWAIT_GRANT, describe_grant(status.grant, generation))
+    if status.unsaved and inputs.spec.write_startup:
+        return Decision(Action.WRITE, Readiness("Applying", "Saving", "saving the running configuration"))
+    return Decision(Action.ADOPT, IN_SYNC)
+
+
+def _find_trigger(inputs: DecisionInputs) -> Trigger:
+    outcome = inputs.status.outcome
+    if outcome is None or not is_settled(inputs.status, inputs.plan.generation) or inputs.plan.counts.cli:
+        return "Change"
+    return "Drift" if outcome.secrets_version == inputs.secrets_version else "SecretRotation"
+
+
+def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> Decision | None:
+    """Return what keeps a plan with changes from being written, or None."""
+    plan, grant, drift = inputs.plan, inputs.status.grant, inputs.status.drift
+    if (blocked := _find_blocker(inputs)) is not None:
+        return Decision(Action.BLOCK, blocked)
+    if grant is None or not grant.permits_write(plan.generation):
+        return Decision(Action.AWAIT_GRANT, describe_grant(grant, plan.generation))
+    if not permits_plan(grant, plan, inputs.mode):
+        message = f"plan {plan.digest} needs a signed consent ({', '.join(plan.consents_needed)})"
+        return Decision(Action.AWAIT_GRANT, Readiness("Pending", "ConsentRequired", message))
+    if trigger != "Drift" or inputs.is_requested or drift is None or drift.next_repair_at is None:
+        return None
+    if inputs.now >= from_rfc3339(drift.next_repair_at):
+        return None
+    message = (
+        f"drift was repaired {drift.repairs} times in a row, so something else keeps changing the device; "
+        f"the next repair waits until {drift.next_repair_at}"
+    )
+    return Decision(Action.NONE, Readiness("Drifted", "RepairBackoff", message))
+
+
+def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
+    plan, grant = inputs.plan, inputs.status.grant
+    if inputs.is_read_only:
+        return Readiness("Pending", "WorkerReadOnly", f"{_count_changes(plan)}; the worker runs with --read-only")
+    if inputs.mode is Mode.READ_ONLY:
+        message = "the device offers neither a candidate nor a writable running datastore"
+        return Readiness("Pending", Reason.NOT_WRITABLE.value, message)
+    if grant is None or grant.generation != plan.generation or grant.state == "Denied":
+        return None
+    if grant.allow_unconfirmed_writes or not _lacks_rollback(plan, inputs.mode):
+        return None
+    cause = "CLI blocks have" if inputs.mode.has_rollback_timer else f"mode {inputs.mode} has"
+    message = f"{cause} no automatic rollback; set spec.allowUnconfirmedWrites on the CiscoDevice to accept that"
+    return Readiness("Pending", "UnconfirmedWritesNotAllowed", message)
+
+
+def _lacks_rollback(plan: PublishedPlan, mode: Mode) -> bool:
+    return plan.counts.cli > 0 or (plan.counts.total > 0 and not mode.has_rollback_timer)
+
+
+def _count_changes(plan: PublishedPlan) -> str:
+    total = plan.counts.total
+    return f"the device differs from Git in {total} {'place' if total == 1 else 'places'}"

@@ -1,0 +1,49 @@
+"""Clients and callbacks of the configuration worker."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.device.netconf import NetconfClient
+from gitops_ctl.device.worker.place import Equipment, Place
+from gitops_ctl.kube.events import EventRecorder
+
+
+class DeviceRegistry(Protocol):
+    """The CiscoDevices that the network worker serves."""
+
+    @property
+    def is_ready(self) -> bool:
+        """True once all devices have been listed."""
+        ...
+
+    @property
+    def equipment(self) -> Equipment:
+        """The network worker's clients and settings."""
+        ...
+
+    def find_place(self, key: NamespacedName) -> Place | None:
+        """Return the credentials and the lock of a device, or None if it does not exist."""
+        ...
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConfigDependencies:
+    """What the controller is given.
+
+    Attributes:
+        load_mask_key: returns the key for the fingerprints of secrets; raises OSError.
+        observe_write: is told the trigger, the result and the seconds of each transaction.
+    """
+
+    devices: DeviceRegistry
+    netconf: NetconfClient
+    events: EventRecorder
+    load_mask_key: Callable[[], bytes]
+    observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
+
+    @property
+    def equipment(self) -> Equipment:
+        """The network worker's clients and settings."""
+        return self.devices.equipment

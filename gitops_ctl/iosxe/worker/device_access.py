@@ -1,0 +1,84 @@
+"""Find the device of an IOSXEConfig, check that it may be contacted, and read from it."""
+
+from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
+from dataclasses import dataclass
+
+from lxml import etree
+
+from gitops_ctl.core.errors import GitopsError, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.device import reads
+from gitops_ctl.device.chassis import require_chassis
+from gitops_ctl.device.netconf import Endpoint
+from gitops_ctl.device.worker.place import Place
+from gitops_ctl.fleet.identity import canonical_identity
+from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.worker.model import ConfigBlocked
+from gitops_ctl.iosxe.worker.transaction import read_running
+from gitops_ctl.iosxe.worker.transaction_model import Observation, Reason
+
+_REFUSED_RETRY_S = 300.0
+"""A refused login is retried slowly, or the device would lock the account."""
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceAccess:
+    """A CiscoDevice with usable credentials."""
+
+    deps: ConfigDependencies
+    place: Place
+    endpoint: Endpoint
+    physical_identity: str
+
+    async def read(self, subtree: etree._Element) -> Observation:
+        """Read a part of the running configuration; raises ConfigBlocked."""
+        async with self._report_errors():
+            return await read_running(self.deps.netconf, self.endpoint, subtree)
+
+    async def verify_chassis(self) -> None:
+        """Raise ConfigBlocked unless the chassis at the address is the declared one."""
+        async with self._report_errors():
+            async with self.deps.netconf.session(self.endpoint) as session:
+                serial = await reads.serial(session)
+            require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
+
+    @asynccontextmanager
+    async def _report_errors(self) -> AsyncIterator[None]:
+        try:
+            yield
+        except GitopsError as error:
+            self.deps.equipment.counted("config", False)
+            if isinstance(error, TransientError):
+                raise ConfigBlocked(Reason.UNREACHABLE.value, error.message) from None
+            raise ConfigBlocked(error.reason, error.message, retry_s=_REFUSED_RETRY_S) from None
+
+
+@asynccontextmanager
+async def access_device(deps: ConfigDependencies, key: NamespacedName) -> AsyncIterator[DeviceAccess]:
+    """Wait until nothing else in this worker talks to the device, and keep it that way for the block.
+
+    Raises:
+        ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.
+    """
+    poll_s = deps.equipment.intervals.worker_poll_s
+    place = deps.devices.find_place(key)
+    missing = ConfigBlocked("DeviceNotFound", f"CiscoDevice {key} does not exist or is retired", retry_s=poll_s)
+    if place is None:
+        raise missing
+    async with place.turn:
+        device = place.device
+        if device is None or device.deleting or device.retired is not None:
+            raise missing
+        if device.session is not None and device.session.phase != "Settled":
+            message = f"software upgrade {device.session.operation.name} holds the device"
+            raise ConfigBlocked("UpgradeInProgress", message, phase="LeaseBlocked", retry_s=poll_s)
+        material = place.material
+        if material is None or material.made_for != (device.uid, device.generation):
+            try:
+                material = await place.reload()
+            except GitopsError as error:
+                raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=poll_s) from None
+        if material.endpoint is None:
+            raise ConfigBlocked("CredentialsUnusable", material.problem, retry_s=poll_s)
+        yield DeviceAccess(deps, place, material.endpoint, device.physical_identity)

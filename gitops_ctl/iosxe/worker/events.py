@@ -1,0 +1,66 @@
+"""Derive Events from a change of status, so that an unchanged state is never announced twice. No I/O."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, IOSXEConfigStatus
+from gitops_ctl.api.fields import ConditionEntry
+from gitops_ctl.core.conditions import listed
+from gitops_ctl.kube.events import EventKind
+
+_SUCCESS_REASONS: Final = {"Change": "Applied", "Drift": "DriftRepaired", "SecretRotation": "SecretRotated"}
+
+
+@dataclass(frozen=True, slots=True)
+class ConfigEvent:
+    """One Event about an IOSXEConfig."""
+
+    type: EventKind
+    reason: str
+    note: str
+
+
+def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[ConfigEvent]:
+    """Yield the Events that describe the step from `old` to `new`."""
+    if new.history and new.history != old.history:
+        yield _describe_write(new.history[0], new)
+        return
+    if new.phase == "Drifted" and new.drift is not None and new.drift.total and _has_new_drift(old, new):
+        places = [entry.pointer or entry.path for entry in new.drift.entries]
+        yield ConfigEvent("Warning", "DriftDetected", f"{new.drift.total} changed on the device: {listed(places)}")
+    ready, before = _find_ready(new), _find_ready(old)
+    if ready is None or (before is not None and before.reason == ready.reason):
+        return
+    if _needs_attention(new, ready):
+        yield ConfigEvent("Warning", ready.reason, ready.message)
+
+
+def _describe_write(record: ApplyRecord, status: IOSXEConfigStatus) -> ConfigEvent:
+    origin = f"commit {record.commit[:12]}" if record.commit else f"generation {record.generation}"
+    if record.result == "Applied":
+        counts = ", ".join(f"{name} {count}" for name, count in record.counts.to_tree(minimal=True).items())
+        return ConfigEvent("Normal", _SUCCESS_REASONS[record.trigger], f"{origin}: {counts}")
+    outcome = status.outcome
+    details = (record.reason, outcome.pointer, outcome.message) if outcome is not None else ()
+    reason = "RolledBack" if record.result == "RolledBack" else "ApplyFailed"
+    return ConfigEvent("Warning", reason, ": ".join(filter(None, (origin, *details))))
+
+
+def _has_new_drift(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> bool:
+    return old.drift is None or new.drift is None or old.drift.entries != new.drift.entries
+
+
+def _needs_attention(status: IOSXEConfigStatus, ready: ConditionEntry) -> bool:
+    """Leave out progress, and the reasons of a grant, which the manager announces itself."""
+    if (
+        ready.status == "True"
+        or status.attempt
+        or ready.reason in ("Progressing", "Saving", "Verifying", "GrantPending")
+    ):
+        return False
+    return status.grant is None or ready.reason != status.grant.reason
+
+
+def _find_ready(status: IOSXEConfigStatus) -> ConditionEntry | None:
+    return next((condition for condition in status.conditions if condition.type == "Ready"), None)

@@ -1,0 +1,69 @@
+"""Values that the parts of the configuration worker exchange."""
+
+from dataclasses import dataclass
+from typing import Literal
+
+import msgspec
+
+from gitops_ctl.api.cisco.iosxe_config_status import Phase
+
+Trigger = Literal["Change", "Drift", "SecretRotation"]
+
+
+@dataclass(frozen=True, slots=True)
+class Readiness:
+    """The phase of an IOSXEConfig and the kstatus conditions that go with it."""
+
+    phase: Phase
+    reason: str
+    message: str
+    state: Literal["Ready", "Reconciling", "Stalled"] = "Reconciling"
+
+
+class ConfigBlocked(Exception):
+    """A reconcile cannot go on for a cause that may clear without a new spec. Nothing was written to the device.
+
+    Attributes:
+        retry_s: when to try again; None means with exponential backoff.
+    """
+
+    def __init__(self, reason: str, message: str, *, phase: Phase = "Pending", retry_s: float | None = None) -> None:
+        super().__init__(message)
+        self.readiness = Readiness(phase, reason, message)
+        self.retry_s = retry_s
+
+
+class WriteRecord(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
+    """The content of `status.attempt`: enough to finish a write after a restart, even if the spec has changed since."""
+
+    generation: int
+    commit: str | None
+    signer: str
+    trigger: Trigger
+    counts: dict[str, int]
+    spec_hash: str
+    secrets_version: str
+    confirm_timeout_s: int
+    write_startup: bool
+    filter: str
+    """The compressed subtree filter of the transaction."""
+    transaction: str = ""
+    """The transaction's own record. It holds the persist id, which must stay out of logs."""
+    reported: str = ""
+    """The result that status already shows, while the record waits for the device to come back."""
+
+    def __repr__(self) -> str:
+        return f"WriteRecord(generation={self.generation})"
+
+
+def encode_record(record: WriteRecord) -> str:
+    """Return the record as one line of JSON."""
+    return msgspec.json.encode(record).decode()
+
+
+def decode_record(text: str) -> WriteRecord:
+    """Parse the result of `encode_record`; raises ValueError for anything else."""
+    try:
+        return msgspec.json.decode(text, type=WriteRecord)
+    except msgspec.DecodeError as error:
+        raise ValueError(f"invalid write record: {error}") from error

@@ -1,0 +1,181 @@
+"""Compare one IOSXEConfig with its device. Rendering and planning run off the event loop."""
+
+import asyncio
+from collections import Counter
+from collections.abc import Callable, Mapping
+from concurrent.futures import Executor
+from dataclasses import dataclass, field
+from typing import TypeVar
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, ConsentType, PublishedPlan
+from gitops_ctl.core.canonical import canonical_json, digest
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.redact import REDACTED, redact_text
+from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter, build_reverse_edit
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.tree import DesiredConfig
+from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, is_applied, settle_ownership
+from gitops_ctl.iosxe.plan.management import ManagementPath, is_management_change, is_management_cli
+from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.iosxe.worker.cli_blocks import list_unsent_blocks
+from gitops_ctl.iosxe.worker.store import ConfigStore
+from gitops_ctl.iosxe.worker.transaction_model import CliBlock, Mode, Observation, PreparedChange
+
+T = TypeVar("T")
+
+
+class InvalidSpec(Exception):
+    """The configuration cannot be planned. The text names the place and holds no secret."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The result of one read of the device.
+
+    Attributes:
+        digest: covers the changes and the CLI blocks, and is valid for one generation of one object only.
+    """
+
+    observation: Observation
+    plan: Plan = field(repr=False)
+    changes: tuple[Change, ...]
+    cli: tuple[CliBlock, ...]
+    digest: str
+
+    @property
+    def mode(self) -> Mode:
+        """How the device takes a change."""
+        return self.observation.mode
+
+    @property
+    def lacks_rollback(self) -> bool:
+        """True if a part of the change would not be undone by the device's own timer."""
+        return bool(self.cli) or (bool(self.changes) and not self.mode.has_rollback_timer)
+
+
+class ConfigPlanner:
+    """Plans one generation with one set of secret values. Call `render` first."""
+
+    def __init__(
+        self,
+        store: ConfigStore,
+        secrets: Mapping[str, str],
+        *,
+        mask_key: bytes,
+        executor: Executor,
+        list_sibling_keys: Callable[[], frozenset[str]],
+    ) -> None:
+        self._store = store
+        self._secrets = secrets
+        self._executor = executor
+        self._list_sibling_keys = list_sibling_keys
+        self._desired: DesiredConfig
+        self.mask_key = mask_key
+        self.mask = SecretMask(mask_key)
+        self.secrets_version = self.mask.fingerprint(canonical_json(secrets).decode())
+        for value in secrets.values():
+            self.mask.remember(value)
+
+    async def render(self, release: str) -> etree._Element:
+        """Render the configuration for a software release, and return the filter that reads all that matters.
+
+        Raises:
+            InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
+        """
+
+        def render() -> etree._Element:
+            inline = self._store.inline
+            self._desired = render_configuration(inline, secrets=self._secrets, mask=self.mask, release=release)
+            subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
+            if subtree.find("{*}version") is None:
+                etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, "version").text)
+            return subtree
+
+        try:
+            return await self._run(render)
+        except Refused as error:
+            text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
+            raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
+
+    async def compare(self, observation: Observation) -> Comparison:
+        """Plan from a read of the device."""
+        store = self._store
+        # A key that another object has taken over is forgotten, not removed from the device.
+        moved = self._list_sibling_keys() - store.inline.keys()
+        ownership = store.status.ownership or ""
+        plan = await self._run(lambda: self._plan(observation.native, release_keys(decode_ownership(ownership), moved)))
+        changes = tuple(plan.changes)
+        cli = list_unsent_blocks(store.spec.cli, store.status.cli)
+        if store.spec.drift_policy == "report":
+            # Neither a secret on the device nor CLI text can be compared, so neither is drift.
+            changes, cli = tuple(change for change in changes if not _is_incomparable(change)), ()
+        blocks = [[block.id, block.content] for block in cli]
+        return Comparison(observation, plan, changes, cli, digest([store.uid, store.generation, plan.digest, blocks]))
+
+    async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
+        """Return the plan as status shows it. `management` is needed if the comparison lacks a rollback."""
+        plan = comparison.plan
+        consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
+        if management is not None and await self._run(lambda: _risks_access(comparison, management)):
+            consents.append("ManagementChange")
+        return PublishedPlan(
+            generation=self._store.generation,
+            digest=comparison.digest,
+            counts=ChangeCounts(**Counter(change.operation for change in comparison.changes), cli=len(comparison.cli)),
+            owned_entries=plan.owned_entries,
+            removed_entries=plan.removed_entries,
+            consents_needed=tuple(consents),
+        )
+
+    async def prepare(self, comparison: Comparison) -> tuple[PreparedChange, str]:
+        """Return what to send, and the ownership to record before it is sent."""
+        plan = comparison.plan
+
+        def prepare() -> tuple[PreparedChange, str]:
+            needs_reverse = bool(plan.changes) and not comparison.mode.has_rollback_timer
+            change = PreparedChange(
+                edit=build_edit(plan) if plan.changes else None,
+                is_applied=lambda native: is_applied(plan, parse_native(native, self.mask)),
+                reverse_edit=build_reverse_edit(plan) if needs_reverse else None,
+                cli=comparison.cli,
+            )
+            return change, encode_ownership(plan.pending_ownership)
+
+        return await self._run(prepare)
+
+    async def settle(self, plan: Plan, native: etree._Element | None) -> str:
+        """Return the ownership of a device that has the plan's configuration."""
+        return await self._run(lambda: encode_ownership(settle_ownership(plan, parse_native(native, self.mask))))
+
+    async def hash_spec(self) -> str:
+        """Return the digest of what the spec puts on the device."""
+        blocks = [block.to_tree() for block in self._store.spec.cli]
+        return await self._run(lambda: digest([self._store.inline, blocks]))
+
+    def has_desired_state(self, native: etree._Element | None) -> bool:
+        """Return True if the device has the configuration, secrets aside. A recovery has no plan to check against."""
+        ownership = decode_ownership(self._store.status.ownership or "")
+        return all(map(_is_incomparable, self._plan(native, ownership).changes))
+
+    def _plan(self, native: etree._Element | None, ownership: Ownership) -> Plan:
+        return compute_plan(self._desired, parse_native(native, self.mask), ownership)
+
+    async def _run(self, work: Callable[[], T]) -> T:
+        return await asyncio.get_running_loop().run_in_executor(self._executor, work)
+
+
+def _is_incomparable(change: Change) -> bool:
+    """Return True for a value that is sent only because nobody knows whether the device has it."""
+    return change.is_secret and (change.operation == "update" or change.desired != REDACTED)
+
+
+def _risks_access(comparison: Comparison, management: ManagementPath) -> bool:
+    if any(is_management_cli(block.content, management) for block in comparison.cli):
+        return True
+    if comparison.mode.has_rollback_timer:
+        return False
+    return any(is_management_change(change.path, management) for change in comparison.changes)

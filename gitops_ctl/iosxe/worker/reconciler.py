@@ -1,0 +1,302 @@
+"""Reconcile one IOSXEConfig with its device: observe, plan, act, record.
+
+See docs/explanation/device-configuration.md.
+"""
+
+import asyncio
+from collections.abc import Callable
+from concurrent.futures import Executor
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_RETAINED_ENTRIES, PublishedPlan
+from gitops_ctl.core.conditions import cut
+from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.moment import to_rfc3339
+from gitops_ctl.iosxe.plan.management import build_management_filter, find_management_path
+from gitops_ctl.iosxe.worker import status as statuses
+from gitops_ctl.iosxe.worker.cli_blocks import list_block_states
+from gitops_ctl.iosxe.worker.decision import (
+    INVALID_REASON,
+    PAUSED,
+    Action,
+    Decision,
+    DecisionInputs,
+    decide,
+    describe_failure,
+    describe_grant,
+    find_failure,
+)
+from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.iosxe.worker.model import ConfigBlocked, Readiness, Trigger, WriteRecord, decode_record
+from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
+from gitops_ctl.iosxe.worker.secret_refs import read_secret_values
+from gitops_ctl.iosxe.worker.store import CONFIG_RESOURCE, ConfigStore
+from gitops_ctl.iosxe.worker.writer import DeviceWriter, PlanOutdated, encode_filter
+
+JITTER: Final = 0.1
+"""A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
+_FIRST_RETRY_S: Final = 2.0
+_MAX_RETRY_S: Final = 300.0
+_STARTUP_POLL_S: Final = 0.5
+_MAX_RELEASE_LENGTH: Final = 32
+
+
+@dataclass(slots=True)
+class _Schedule:
+    """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
+
+    Attributes:
+        inputs: the UID, generation and request that the last reconcile saw.
+        waits: the action that the last reconcile could not get past without another grant.
+    """
+
+    inputs: tuple[str, int, str]
+    due_s: float = 0.0
+    failures: int = 0
+    waits: Action | None = None
+
+
+class ConfigReconciler:
+    """Decides when to contact a device, and turns what stops a reconcile into status and a retry."""
+
+    def __init__(
+        self,
+        deps: ConfigDependencies,
+        executor: Executor,
+        *,
+        list_sibling_keys: Callable[[NamespacedName, str], frozenset[str]],
+    ) -> None:
+        self._deps = deps
+        self._executor = executor
+        self._list_sibling_keys = list_sibling_keys
+        self._schedules: dict[NamespacedName, _Schedule] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Reconcile one object and return the seconds until its next check."""
+        if not self._deps.devices.is_ready:
+            return _STARTUP_POLL_S
+        client = self._deps.equipment.client
+        # Never from the cache: ownership and the record of a write must be the ones that were stored last.
+        tree = await client.find(CONFIG_RESOURCE.path(key.namespace, key.name))
+        if tree is None:
+            self._schedules.pop(key, None)
+            return None
+        store = ConfigStore(self._deps, tree)
+        schedule, inputs = self._schedules.get(key), (store.uid, store.generation, store.request)
+        if schedule is None or schedule.inputs != inputs:
+            schedule = self._schedules[key] = _Schedule(inputs)
+        if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
+            return left_s
+        schedule.due_s, schedule.waits = 0.0, None
+        run = _Reconcile(self._deps, store, schedule, self._executor, self._list_sibling_keys)
+        delay_s = await run.run()
+        schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
+        return delay_s
+
+
+async def _keeps_waiting(store: ConfigStore, schedule: _Schedule) -> bool:
+    """Handle a changed grant without reading the device, unless the grant may now let a write through."""
+    grant = store.status.grant
+    if schedule.waits is None:
+        return True
+    if schedule.waits is Action.BLOCK:
+        return grant is None or not grant.allow_unconfirmed_writes
+    if grant is not None and grant.permits_write(store.generation):
+        return False
+    if store.status.phase == "Pending":
+        await store.update(store.apply_readiness(store.status, describe_grant(grant, store.generation)))
+    return True
+
+
+class _Reconcile:
+    """One reconcile that may contact the device."""
+
+    def __init__(
+        self,
+        deps: ConfigDependencies,
+        store: ConfigStore,
+        schedule: _Schedule,
+        executor: Executor,
+        list_sibling_keys: Callable[[NamespacedName, str], frozenset[str]],
+    ) -> None:
+        self._deps = deps
+        self._store = store
+        self._schedule = schedule
+        self._executor = executor
+        self._equipment = deps.equipment
+        self._device_key = NamespacedName(store.key.namespace, store.spec.device_ref.name)
+        self._list_sibling_keys = partial(list_sibling_keys, store.key, self._device_key.name)
+        self._interval_s = to_seconds(store.spec.drift_detect_interval)
+
+    async def run(self) -> float | None:
+        store = self._store
+        try:
+            if store.status.attempt:
+                return await self._recover(store.status.attempt)
+            if store.spec.drift_policy == "pause":
+                await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
+                return None
+            planner = await self._create_planner()
+            async with access_device(self._deps, self._device_key) as device:
+                return await self._check(device, planner)
+        except PlanOutdated:
+            return self._back_off()
+        except ConfigBlocked as blocked:
+            await self._report_unsent("Blocked", blocked.readiness)
+            return blocked.retry_s or self._back_off()
+        except InvalidSpec as invalid:
+            await self._report_unsent("Failed", Readiness("Failed", INVALID_REASON, str(invalid), "Stalled"))
+            return self._draw_interval()
+
+    async def _recover(self, attempt: str) -> float:
+        """Finish a write that was interrupted. This comes before anything else, also for a paused object."""
+        if self._equipment.read_only:
+            raise ConfigBlocked("WorkerReadOnly", "a write is unfinished, and the worker runs with --read-only")
+        try:
+            record = decode_record(attempt)
+        except ValueError:
+            message = "status.attempt was written by a newer version; run that version, or recreate the IOSXEConfig"
+            raise ConfigBlocked("AttemptUnreadable", message) from None
+        planner = None
+        if record.generation == self._store.generation:
+            # The record is enough to end the write safely; the desired state only saves a needless rollback.
+            with suppress(ConfigBlocked, InvalidSpec):
+                candidate = await self._create_planner()
+                await candidate.render(self._store.status.device_release or "")
+                planner = candidate
+        async with access_device(self._deps, self._device_key) as device:
+            secrets = planner.mask.values if planner else ()
+            writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
+            return await writer.recover(planner.has_desired_state if planner else None)
+
+    async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
+        store = self._store
+        subtree, release, comparison = await self._observe(device, planner)
+        management = None
+        if comparison.lacks_rollback:
+            native = (await device.read(build_management_filter())).native
+            management = await asyncio.to_thread(find_management_path, native, device.endpoint.address)
+        plan = await planner.publish(comparison, management)
+        decision = decide(
+            DecisionInputs(
+                spec=store.spec,
+                status=store.status,
+                plan=plan,
+                mode=comparison.mode,
+                secrets_version=planner.secrets_version,
+                is_requested=store.is_requested,
+                is_read_only=self._equipment.read_only,
+                now=self._equipment.clock.wall(),
+            )
+        )
+        record = await self._build_record(planner, plan, decision.trigger, subtree)
+        await self._record_check(planner, comparison, (plan, decision, record), release)
+        if decision.action is Action.WRITE:
+            # Drift is announced before it is gone.
+            await self._deps.events.flush()
+            writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+            return await writer.write(planner, plan, comparison)
+        if decision.action in (Action.AWAIT_GRANT, Action.BLOCK):
+            self._schedule.waits = decision.action
+        else:
+            self._schedule.failures = 0
+        return self._draw_interval()
+
+    async def _observe(self, device: DeviceAccess, planner: ConfigPlanner) -> tuple[etree._Element, str, Comparison]:
+        """Read the device once; a second time only if it runs another release than the one that was rendered for."""
+        known = self._store.status.device_release or ""
+        subtree = await planner.render(known)
+        observation = await device.read(subtree)
+        version = None if observation.native is None else observation.native.findtext("{*}version")
+        release = (version or known).strip()[:_MAX_RELEASE_LENGTH]
+        if release != known:
+            first, subtree = subtree, await planner.render(release)
+            if etree.tostring(first) != etree.tostring(subtree):
+                observation = await device.read(subtree)
+        self._equipment.counted("config", True)
+        return subtree, release, await planner.compare(observation)
+
+    async def _record_check(
+        self,
+        planner: ConfigPlanner,
+        comparison: Comparison,
+        decided: tuple[PublishedPlan, Decision, WriteRecord],
+        release: str,
+    ) -> None:
+        store, now = self._store, self._equipment.clock.wall()
+        plan, decision, record = decided
+        retained = comparison.plan.retained[:MAX_RETAINED_ENTRIES]
+        observed = {
+            "plan": plan,
+            "last_device_check": to_rfc3339(now),
+            "device_release": release or None,
+            "transaction_mode": comparison.mode.value,
+            "retained": tuple(cut(path, limit=statuses.MAX_PATH_LENGTH) for path in retained),
+            "cli": list_block_states(store.spec.cli, store.status.cli),
+            "phase": decision.readiness.phase,
+        }
+        status = statuses.set_differences(store.status.model_copy(update=observed), comparison.changes, store.inline)
+        if decision.action is Action.BLOCK:
+            status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
+        elif decision.action is Action.ADOPT:
+            ownership = await planner.settle(comparison.plan, comparison.observation.native)
+            status = statuses.record_adoption(status, record, ownership, now)
+        else:
+            status = statuses.clear_unsent_outcome(status, store.generation)
+        await store.report(status, decision.readiness, exclusive=status.ownership != store.status.ownership)
+
+    async def _report_unsent(self, result: statuses.UnsentResult, readiness: Readiness) -> None:
+        store, status = self._store, self._store.status
+        if store.spec.drift_policy == "revert":
+            now = self._equipment.clock.wall()
+            status = statuses.set_unsent_outcome(status, result, readiness, store.generation, now)
+        failure = find_failure(status, store.generation)
+        await store.report(status, describe_failure(failure) if failure else readiness)
+
+    async def _create_planner(self) -> ConfigPlanner:
+        poll_s = self._equipment.intervals.worker_poll_s
+        secrets = await read_secret_values(self._equipment.secrets, self._store.spec.secret_refs, retry_s=poll_s)
+        return ConfigPlanner(
+            self._store,
+            secrets,
+            mask_key=await self._load_key(),
+            executor=self._executor,
+            list_sibling_keys=self._list_sibling_keys,
+        )
+
+    async def _load_key(self) -> bytes:
+        try:
+            return await asyncio.to_thread(self._deps.load_mask_key)
+        except OSError as error:
+            raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None
+
+    async def _build_record(
+        self, planner: ConfigPlanner, plan: PublishedPlan, trigger: Trigger, subtree: etree._Element
+    ) -> WriteRecord:
+        store, grant = self._store, self._store.status.grant
+        return WriteRecord(
+            generation=store.generation,
+            commit=grant.commit if grant else None,
+            signer=grant.signer if grant else "",
+            trigger=trigger,
+            counts=plan.counts.model_dump(),
+            spec_hash=await planner.hash_spec(),
+            secrets_version=planner.secrets_version,
+            confirm_timeout_s=store.spec.confirm_timeout_seconds,
+            write_startup=store.spec.write_startup,
+            filter=encode_filter(subtree),
+        )
+
+    def _draw_interval(self) -> float:
+        return self._interval_s * (1 - JITTER * self._equipment.client.draw())
+
+    def _back_off(self) -> float:
+        self._schedule.failures += 1
+        return float(min(_MAX_RETRY_S, self._interval_s, _FIRST_RETRY_S * 2 ** min(self._schedule.failures - 1, 10)))

@@ -1,0 +1,47 @@
+"""Read the values that `spec.secretRefs` names. No error holds a value."""
+
+from collections.abc import Mapping, Sequence
+
+from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, ConfigSecretRef
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.device.worker.secretreader import SecretReader, SecretSeen
+from gitops_ctl.iosxe.worker.model import ConfigBlocked
+
+
+async def read_secret_values(
+    reader: SecretReader, refs: Sequence[ConfigSecretRef], *, retry_s: float
+) -> Mapping[str, str]:
+    """Return each value by its pointer. Every Secret is read once.
+
+    Raises:
+        ConfigBlocked: a Secret or a key is missing or unusable.
+    """
+    found: dict[str, SecretSeen | None] = {}
+    values = {}
+    for ref in refs:
+        if ref.name not in found:
+            try:
+                found[ref.name] = await reader.read(ref.name)
+            except Forbidden:
+                message = f"Secret {ref.name} cannot be read yet; the manager gives access once Git declares this spec"
+                raise ConfigBlocked("SecretForbidden", message) from None
+        values[ref.pointer] = _extract_value(found[ref.name], ref, retry_s)
+    return values
+
+
+def _extract_value(secret: SecretSeen | None, ref: ConfigSecretRef, retry_s: float) -> str:
+    def block(reason: str, problem: str) -> ConfigBlocked:
+        return ConfigBlocked(reason, f"{ref.pointer}: Secret {ref.name} {problem}", retry_s=retry_s)
+
+    if secret is None:
+        raise block("SecretMissing", f"does not exist; create it with type {CONFIG_SECRET_TYPE} and key {ref.key}")
+    if secret.type != CONFIG_SECRET_TYPE:
+        raise block("SecretInvalid", f"has type {secret.type or 'Opaque'}; recreate it with type {CONFIG_SECRET_TYPE}")
+    try:
+        # A value from a file usually ends in a line break, which is no part of a password.
+        value = secret.data.get(ref.key, b"").decode().rstrip("\r\n")
+    except UnicodeDecodeError:
+        raise block("SecretInvalid", f"has a value under key {ref.key} that is not UTF-8") from None
+    if not value:
+        raise block("SecretMissing", f"has no value under key {ref.key}")
+    return value

@@ -1,0 +1,133 @@
+"""Read one IOSXEConfig and write its status."""
+
+from typing import Final
+
+import structlog
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.api.model import parse
+from gitops_ctl.api.names import CONFIG_GROUP, FIELD_MANAGER_DEVICE_WORKER
+from gitops_ctl.api.watched import request_of
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, object_at, text_at
+from gitops_ctl.core.moment import from_rfc3339
+from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.worker.events import list_events
+from gitops_ctl.iosxe.worker.model import Readiness
+from gitops_ctl.iosxe.worker.status import set_readiness
+from gitops_ctl.kube.mapper import Resource
+
+CONFIG_RESOURCE: Final = Resource(
+    GroupVersionKind(CONFIG_GROUP, "v1alpha1", "IOSXEConfig"), "iosxeconfigs", namespaced=True
+)
+CHECK_TIME_REFRESH_S: Final = 3600.0
+"""A check that changes nothing but `lastDeviceCheck` is written only when the stored time is this old."""
+
+log = structlog.get_logger(__name__)
+
+
+class ConfigStore:
+    """One IOSXEConfig for the length of one reconcile.
+
+    `spec`, `inline` and `generation` stay as they were first read. `status` and `request` follow the API server.
+    """
+
+    def __init__(self, deps: ConfigDependencies, tree: JsonObject) -> None:
+        # The mapping engine validates the configuration, off the event loop.
+        config = parse(IOSXEConfig, {**tree, "spec": {**object_at(tree, "spec"), "source": {"inline": {}}}})
+        self.key = NamespacedName.of(tree)
+        self.uid = config.metadata.uid
+        self.generation = config.metadata.generation
+        self.spec = config.spec
+        self.inline = object_at(tree, "spec", "source", "inline")
+        self.status = config.status
+        self.request = self._first_request = request_of(tree)
+        self._handled_request = config.status.last_handled_reconcile_at
+        self._metadata = object_at(tree, "metadata")
+        self._deps = deps
+        self._client = deps.equipment.client
+        self._path = CONFIG_RESOURCE.path(self.key.namespace, self.key.name)
+
+    @property
+    def is_requested(self) -> bool:
+        """True if the `requested-at` annotation had a value that status has not answered since."""
+        handled = self.status.last_handled_reconcile_at
+        return self._first_request not in ("", handled) and handled == self._handled_request
+
+    async def refresh(self) -> bool:
+        """Read the status again; return False if the object was deleted, replaced or given a new spec."""
+        tree = await self._client.find(self._path)
+        if tree is None or text_at(tree, "metadata", "uid") != self.uid:
+            return False
+        self._accept(tree)
+        return int_at(tree, "metadata", "generation") == self.generation
+
+    def apply_readiness(self, status: IOSXEConfigStatus, readiness: Readiness) -> IOSXEConfigStatus:
+        """Return `status` with this phase and these conditions for the generation that was read."""
+        return set_readiness(status, readiness, self.generation, self._client.clock.wall())
+
+    async def report(self, status: IOSXEConfigStatus, readiness: Readiness, *, exclusive: bool = False) -> None:
+        """Write the result of a reconcile, which answers the request that was first read."""
+        if self.is_requested:
+            status = status.model_copy(update={"last_handled_reconcile_at": self._first_request})
+        await self.update(self.apply_readiness(status, readiness), exclusive=exclusive)
+
+    async def update(self, status: IOSXEConfigStatus, *, exclusive: bool = False) -> None:
+        """Patch the members that differ and emit the Events that follow from them.
+
+        Args:
+            exclusive: fail unless the object, and so its grant, is still as it was last seen. Otherwise an object
+                that was deleted is no error: a transaction that has begun runs to its end.
+
+        Raises:
+            GitopsError: the status was not written, or the reply was lost.
+        """
+        old = self.status
+        patch = build_status_patch(old, status)
+        if not patch:
+            return
+        precondition = {"uid": self.uid}
+        if exclusive:
+            precondition["resourceVersion"] = text_at(self._metadata, "resourceVersion")
+        body: JsonObject = {"metadata": precondition, "status": patch}
+        try:
+            tree = await self._client.patch_merge(
+                self._path, body, manager=FIELD_MANAGER_DEVICE_WORKER, subresource="status"
+            )
+        except NotFound:
+            if exclusive:
+                raise
+            self.status = status
+            return
+        self._accept(tree)
+        self._emit_events(old, status)
+
+    def _accept(self, tree: JsonObject) -> None:
+        self.status = parse(IOSXEConfigStatus, object_at(tree, "status"))
+        self.request = request_of(tree)
+        self._metadata = object_at(tree, "metadata")
+
+    def _emit_events(self, old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> None:
+        gvk = CONFIG_RESOURCE.gvk
+        regarding: JsonObject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "metadata": self._metadata}
+        for event in list_events(old, new):
+            log.info("configuration event", config=str(self.key), reason=event.reason, note=event.note)
+            self._deps.events.emit(regarding, type=event.type, reason=event.reason, action="Configure", note=event.note)
+
+
+def build_status_patch(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> JsonObject:
+    """Return the merge patch from `old` to `new`, without the manager's `grant`; empty if no write is needed."""
+    before, after = old.to_tree(), new.to_tree()
+    patch: dict[str, JsonValue] = {}
+    for name in (before.keys() | after.keys()) - {"grant"}:
+        value = after.get(name)
+        if value != before.get(name):
+            is_object = isinstance(value, dict)
+            patch[name] = {**dict.fromkeys(object_at(before, name)), **object_at(after, name)} if is_object else value
+    if patch.keys() == {"lastDeviceCheck"} and old.last_device_check and new.last_device_check:
+        age = from_rfc3339(new.last_device_check) - from_rfc3339(old.last_device_check)
+        if 0 <= age.total_seconds() < CHECK_TIME_REFRESH_S:
+            return {}
+    return patch

@@ -1,0 +1,111 @@
+"""Controller for the IOSXEConfigs of one namespace. It runs inside the network worker.
+
+An object is enqueued when its spec, its grant or its `requested-at` annotation changes, and when its next check is due.
+The cache keeps a summary only: each reconcile reads its object afresh, so memory does not grow with the size of the fleet's
+configuration.
+"""
+
+import asyncio
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.watched import asked_of
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
+from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.worker.reconciler import ConfigReconciler
+from gitops_ctl.iosxe.worker.store import CONFIG_RESOURCE
+from gitops_ctl.kube.asyncqueue import AsyncQueue
+from gitops_ctl.kube.cache import Change
+from gitops_ctl.kube.controller import Controller, Pace
+from gitops_ctl.kube.informer import Informer
+from gitops_ctl.kube.workqueue import WorkQueue
+
+MAX_CONCURRENT_RECONCILES: Final = 16
+_PAGE_SIZE: Final = 20
+_DEVICE_INDEX: Final = "device"
+
+
+@dataclass(frozen=True, slots=True)
+class CachedConfig:
+    """What the informer keeps of an IOSXEConfig. A change of `inputs` calls for a reconcile."""
+
+    device: str
+    keys: frozenset[str]
+    phase: str
+    is_current: bool
+    inputs: tuple[object, ...]
+
+
+class ConfigController:
+    """Runs until `stop` is called."""
+
+    def __init__(self, deps: ConfigDependencies) -> None:
+        equipment = deps.equipment
+        self._deps = deps
+        self._informer = Informer(
+            equipment.client, CONFIG_RESOURCE, trim=_summarize, namespace=equipment.namespace, page_size=_PAGE_SIZE
+        )
+        self._informer.cache.add_index(_DEVICE_INDEX, lambda _key, config: (config.device,))
+        self._informer.add_handler(self._handle_change)
+        self._queue: AsyncQueue[NamespacedName] = AsyncQueue(
+            WorkQueue(workers=MAX_CONCURRENT_RECONCILES, draw=equipment.client.draw), clock=equipment.clock
+        )
+
+    def count_phases(self) -> Counter[str]:
+        """Return the number of objects in each phase."""
+        return Counter(config.phase or "Pending" for _, config in self._informer.cache.items())
+
+    async def run(self) -> None:
+        """Reconcile until stopped. A write that outlasts the drain deadline is recovered by the next worker."""
+        poll_s = self._deps.equipment.intervals.worker_poll_s
+        sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
+        # Planning holds the interpreter lock, so more threads would only take time from the event loop.
+        planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
+        reconciler = ConfigReconciler(self._deps, planning, list_sibling_keys=self._list_sibling_keys)
+        controller = Controller(
+            "iosxeconfig",
+            self._queue,
+            reconciler.reconcile,
+            workers=MAX_CONCURRENT_RECONCILES,
+            pace=Pace(blocked_s=poll_s, terminal_s=20 * poll_s),
+        )
+        try:
+            await controller.run_over(self._informer)
+        finally:
+            planning.shutdown(wait=False, cancel_futures=True)
+            sending.cancel()
+            await asyncio.gather(sending, return_exceptions=True)
+
+    def stop(self) -> None:
+        """Start no new reconcile, and end once the running ones are over."""
+        self._queue.close()
+
+    def _handle_change(self, change: Change[CachedConfig]) -> None:
+        old, new = change.values
+        if old is None and new is not None and new.is_current:
+            # After a restart, unfinished work comes first and routine checks are spread out.
+            equipment = self._deps.equipment
+            self._queue.add_after(change.key, equipment.intervals.spread_s * equipment.client.draw())
+        elif old is None or new is None or old.inputs != new.inputs:
+            self._queue.add(change.key)
+
+    def _list_sibling_keys(self, key: NamespacedName, device: str) -> frozenset[str]:
+        """Return the top-level keys that other objects declare for this device."""
+        cache = self._informer.cache
+        siblings = (cache.get(other) for other in cache.by_index(_DEVICE_INDEX, device) if other != key)
+        return frozenset(name for sibling in siblings if sibling is not None for name in sibling.keys)
+
+
+def _summarize(tree: JsonObject) -> CachedConfig:
+    status = object_at(tree, "status")
+    is_observed = status.get("observedGeneration") == object_at(tree, "metadata").get("generation")
+    return CachedConfig(
+        device=text_at(tree, "spec", "deviceRef", "name"),
+        keys=frozenset(object_at(tree, "spec", "source", "inline")),
+        phase=text_at(status, "phase"),
+        is_current=is_observed and "attempt" not in status,
+        inputs=(*asked_of(tree), object_at(status, "grant")),
+    )
