@@ -7,7 +7,7 @@ from typing import Final
 
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 
-_MAX_VLAN: Final = 4094
+MAX_VLAN: Final = 4094
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,8 +31,8 @@ class Converter:
 
 def _parse_vlan(value: JsonValue) -> int:
     text = str(value).strip()
-    if isinstance(value, bool) or not re.fullmatch(r"[0-9]{1,4}", text) or not 1 <= int(text) <= _MAX_VLAN:
-        raise ValueError(f"expected VLAN ids from 1 to {_MAX_VLAN}")
+    if isinstance(value, bool) or not re.fullmatch(r"[0-9]{1,4}", text) or not 1 <= int(text) <= MAX_VLAN:
+        raise ValueError(f"expected VLAN ids from 1 to {MAX_VLAN}")
     return int(text)
 
 
@@ -43,7 +43,8 @@ def _expand_range(first: JsonValue, last: JsonValue) -> range:
     return range(start, end + 1)
 
 
-def _parse_vlans(value: JsonValue) -> set[int]:
+def parse_vlans(value: JsonValue) -> set[int]:
+    """Read `{ids, ranges}`, a text such as "10,20-29", or a list of ids and texts."""
     if isinstance(value, Mapping):
         ids, ranges = value.get("ids") or [], value.get("ranges") or []
         if value.keys() - {"ids", "ranges"} or not isinstance(ids, list) or not isinstance(ranges, list):
@@ -69,19 +70,27 @@ def _group_runs(vlans: Iterable[int]) -> list[list[int]]:
     return runs
 
 
-def _format_vlans(value: JsonValue) -> str | None:
-    runs = _group_runs(_parse_vlans(value))
+def format_vlans(value: JsonValue) -> str | None:
+    """Return the text for a set of VLANs in any form, or None if it is empty."""
+    runs = _group_runs(parse_vlans(value))
     # IOS-XE writes two neighbours as "10,11", and a range from three on.
     separators = {0: "{0}", 1: "{0},{1}"}
     return ",".join(separators.get(last - first, "{0}-{1}").format(first, last) for first, last in runs) or None
 
 
+def _format_trunk_vlans(value: JsonValue) -> str:
+    if (text := format_vlans(value)) is None:
+        # Writing nothing would leave the trunk open to all VLANs.
+        raise ValueError("expected at least one VLAN; write none: true to allow no VLAN")
+    return text
+
+
 def _list_vlans(value: JsonValue) -> list[str]:
-    return [str(vlan) for vlan in sorted(_parse_vlans(value))]
+    return [str(vlan) for vlan in sorted(parse_vlans(value))]
 
 
 def _export_vlans(text: str) -> JsonValue:
-    runs = _group_runs(_parse_vlans(text))
+    runs = _group_runs(parse_vlans(text))
     ids = [first for first, last in runs if first == last]
     ranges = [{"from": first, "to": last} for first, last in runs if first != last]
     return {key: items for key, items in (("ids", ids), ("ranges", ranges)) if items}
@@ -89,7 +98,7 @@ def _export_vlans(text: str) -> JsonValue:
 
 def _normalize_vlans(text: str) -> str:
     try:
-        return _format_vlans(text) or ""
+        return format_vlans(text) or ""
     except ValueError:
         return text
 
@@ -129,7 +138,15 @@ def _format_clock_time(value: JsonValue) -> str:
 CONVERTERS: Final[dict[str, Converter]] = {
     # {ids, ranges} to "10,20,110-119"
     "vlan_set": Converter(
-        _format_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
+        format_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
+    ),
+    # The same for the allowed VLANs of a trunk, which are split over several nodes if they are long
+    "trunk_vlans": Converter(
+        _format_trunk_vlans, _export_vlans, _normalize_vlans, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")
+    ),
+    # An empty set to a flag
+    "no_vlans": Converter(
+        lambda value: None if parse_vlans(value) else "true", lambda _: {"ids": []}, None, _VLAN_SET_SCHEMA
     ),
     # {ids, ranges} to one item per VLAN
     "vlan_ids": Converter(_list_vlans, _export_vlans, None, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")),

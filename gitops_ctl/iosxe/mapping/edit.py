@@ -7,6 +7,7 @@ from lxml import etree
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.native_xml import append_children, create_element
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans
 from gitops_ctl.iosxe.plan.model import EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import is_order_significant
 from gitops_ctl.iosxe.plan.ownership import Ownership
@@ -56,7 +57,7 @@ def _append_edits(parent: etree._Element, edit: EditNode) -> None:
             element.set(_OPERATION, child.operation)
         if child.desired is None or child.operation == "remove":
             _append_edits(element, child)
-        elif child.operation == "replace" or child.desired.schema.kind == "leaf":
+        elif child.operation == "replace" or child.desired.schema.kind == "leaf" or is_trunk_vlans(child.node.schema):
             append_children(element, child.desired, redact=False)
         else:
             _append_edits(element, child)
@@ -96,10 +97,12 @@ def _append_reverse(parent: etree._Element, edit: EditNode) -> None:
 
 def _undo(element: etree._Element, edit: EditNode) -> None:
     kind = edit.node.schema.kind
-    if edit.observed is None and kind != "container":
+    if edit.observed is None and (kind != "container" or is_trunk_vlans(edit.node.schema)):
         element.set(_OPERATION, "remove")
-    elif edit.observed is not None and (edit.operation != "merge" or kind == "leaf"):
-        if edit.operation == "replace":
+    elif edit.observed is not None and (
+        edit.operation != "merge" or kind == "leaf" or is_trunk_vlans(edit.node.schema)
+    ):
+        if edit.operation != "remove" and kind != "leaf":
             element.set(_OPERATION, "replace")
         append_children(element, edit.observed, redact=False)
     else:

@@ -8,6 +8,7 @@ from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, build_node_id
+from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans, join_lines, split_lines
 
 
 def create_element(
@@ -35,6 +36,8 @@ def append_children(element: etree._Element, node: ConfigNode, *, redact: bool) 
         if child.exists:
             keys = (REDACTED,) * len(child.keys) if redact and child.secret else child.keys
             append_children(create_element(element, child.schema, keys), child, redact=redact)
+    if is_trunk_vlans(node.schema):
+        split_lines(element, node.schema)
     if node.unmapped and not redact:
         element.extend(etree.fromstring(xml) for items in node.unmapped.values() for xml in items)
 
@@ -75,6 +78,8 @@ def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: S
         node.value = element.text or ""
     elif schema.kind != "leaf-list":
         _parse_children(element, node, mask)
+        if is_trunk_vlans(schema):
+            join_lines(node)
     for leaf, value in zip(leaves, keys, strict=True) if leaves else ((schema, node.value),):
         node.secret |= leaf.secret
         if leaf.secret and mask is not None:

@@ -264,7 +264,7 @@ class TableRenderer:
         if not multiline and ("\n" in text or "\r" in text):
             # The device turns values into CLI lines, where a line break would start another command.
             problem = "a single line"
-        elif is_valid_value(leaf, text):
+        elif leaf.compare == "trunk_vlans" or is_valid_value(leaf, text):
             return text
         elif name := find_enumeration_name(leaf, text):
             return name

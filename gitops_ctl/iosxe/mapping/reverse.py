@@ -125,6 +125,8 @@ class TableReader:
     ) -> None:
         blank = (*scopes, {})
         for cursor, bindings in self._match_path(group.path, blank, base, {}, virtual=not group.path.placeholders):
+            if group.prefix and not cursor[-1].keys[0].startswith(_fill(group.prefix, blank, bindings) or ""):
+                continue
             # Where the path does not tell the items apart, the rows that every item writes do.
             is_entry = any(variable.up == 0 for variable in bindings)
             further = (

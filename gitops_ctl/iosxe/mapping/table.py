@@ -36,7 +36,7 @@ _ROW_OPTIONS: Final = {
     "$permanent",
 }
 _DECLARATION_OPTIONS: Final = {"$default", "$secret", "$ignore", "$unsupported"}
-_GROUP_OPTIONS: Final = {"$at", "$list", "$when", "$also", "$atomic", "$permanent", "$shared", "$blocks"}
+_GROUP_OPTIONS: Final = {"$at", "$list", "$when", "$also", "$atomic", "$permanent", "$shared", "$prefix", "$blocks"}
 
 DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "converted"]
 
@@ -74,6 +74,7 @@ class Group:
     permanent: tuple[Condition, ...] | None
     keep: bool
     shared: bool
+    prefix: Template | None
 
 
 @dataclass(slots=True, eq=False)
@@ -200,6 +201,7 @@ def _parse_group(options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, 
         permanent=parse_conditions("" if permanent in (True, "always") else permanent) if permanent else None,
         keep=permanent == "always",
         shared=options.get("$shared", False),
+        prefix=parse_template(options["$prefix"]) if "$prefix" in options else None,
     )
     shape.kinds.add("mappings" if group.each else "mapping")
     _declare_variables(group.path.placeholders, (*group.when, *(group.permanent or ())), Shape(), scopes)

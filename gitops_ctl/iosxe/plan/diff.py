@@ -9,6 +9,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, format_path
+from gitops_ctl.iosxe.mapping.trunk_vlans import allows_same_vlans, is_complete_list, is_trunk_vlans
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.iosxe.plan.changes import diff_trees, list_edit_changes
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
@@ -84,6 +85,8 @@ class _Planner:
         if desired is not None and desired.exists:
             if desired.schema.kind == "leaf":
                 return self._plan_leaf(desired, observed, owned, observed_parent)
+            if is_trunk_vlans(desired.schema):
+                return self._plan_trunk_vlans(desired, observed, owned, trail)
             return self._plan_interior(desired, observed, owned, trail)
         if observed is None:
             return _NodePlan()
@@ -91,11 +94,28 @@ class _Planner:
             return _NodePlan(EditNode("remove", desired, observed), pending=owned)
         if observed.schema.kind != "leaf":
             return self._plan_undeclared(desired, observed, owned, trail)
-        if owned is None or owned.implicit:
-            return _NodePlan(owned=owned, pending=owned)
-        if owned.keep or observed.is_default or not _is_written(observed, owned):
-            return _NodePlan()
-        return _NodePlan(EditNode("remove", None, observed), pending=owned)
+        return _plan_undeclared_leaf(observed, owned)
+
+    def _plan_trunk_vlans(
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
+    ) -> _NodePlan:
+        """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
+        plan = self._plan_interior(desired, observed, owned, trail)
+        is_complete = is_complete_list(desired)
+        if plan.owned is not None:
+            plan.owned.atomic = is_complete
+        if allows_same_vlans(desired, observed) and (observed is not None or (plan.edit and _is_change(plan.edit))):
+            plan.edit = None
+        elif observed is not None:
+            edits = plan.edit.children if plan.edit else []
+            stale = (child for node_id, child in observed.children.items() if node_id not in desired.children)
+            edits += [
+                EditNode("remove", None, child)
+                for child in stale
+                if is_complete and all(edit.observed is not child for edit in edits)
+            ]
+            plan.edit = EditNode("replace" if is_complete else "merge", desired, observed, edits)
+        return plan
 
     def _plan_leaf(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
@@ -143,7 +163,9 @@ class _Planner:
     ) -> _NodePlan:
         """Plan an interior node that is on the device but that the data does not create."""
         is_ours = owned is not None and not owned.implicit
-        is_removable = owned is not None and is_ours and not owned.keep and observed.schema.kind != "container"
+        is_removable = (
+            owned is not None and is_ours and not owned.keep and (owned.atomic or observed.schema.kind != "container")
+        )
         if owned is not None and is_removable:
             if owned.atomic or not self._holds_foreign(observed, owned):
                 removed = self._count_entries(observed, owned)
@@ -182,6 +204,14 @@ class _Planner:
     def _pair_children(self, observed: ConfigNode, owned: Ownership) -> Iterator[tuple[ConfigNode, Ownership | None]]:
         for child in observed.children.values():
             yield child, owned.children.get(find_owned_id(child, owned, self.mask))
+
+
+def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _NodePlan:
+    if owned is None or owned.implicit:
+        return _NodePlan(owned=owned, pending=owned)
+    if owned.keep or observed.is_default or not _is_written(observed, owned):
+        return _NodePlan()
+    return _NodePlan(EditNode("remove", None, observed), pending=owned)
 
 
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:

@@ -15,3 +15,14 @@ vlans:
   evpn_instance_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/protected
   evpn_instance_profile: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/profile
   evpn_instance_profile_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/protected
+access_maps:
+  $list: access-map[name={name}][value={sequence}]
+  action: action
+  match_ipv4_addresses: {$items: match/ip/address}
+  match_ipv6_addresses: {$items: match/ipv6/address}
+filters:
+  $list: filter[word={name}]
+  vlan_lists: {$items: vlan-lists}
+groups:
+  $list: group[name={name}]
+  vlan_lists: {$items: vlan-lists}

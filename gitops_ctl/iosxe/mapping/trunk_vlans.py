@@ -1,0 +1,78 @@
+"""The allowed VLANs of a trunk, which IOS-XE spreads over several nodes: a list, and `add` lines for what does not fit."""
+
+import re
+from typing import Final
+
+from lxml import etree
+
+from gitops_ctl.iosxe.mapping.converters import MAX_VLAN, format_vlans, parse_vlans
+from gitops_ctl.iosxe.mapping.facts import YangNode
+from gitops_ctl.iosxe.mapping.tree import ConfigNode
+
+_MAX_LIST_LENGTH: Final = 224
+_MAX_LINE: Final = re.compile(r"(.{1,219})(?:,|$)")
+_ALL: Final = frozenset(range(1, MAX_VLAN + 1))
+
+
+def is_trunk_vlans(schema: YangNode) -> bool:
+    """Return True for the container that holds the allowed VLANs."""
+    return schema.name == "vlan-v2" and "vlan-choices" in schema.children
+
+
+def _find(node: ConfigNode | None, *names: str) -> ConfigNode | None:
+    for name in names:
+        node = node.children.get((name,)) if node else None
+    return node if node and node.exists else None
+
+
+def _list_added(node: ConfigNode | None) -> list[str]:
+    added = _find(node, "add-vlans")
+    return [entry.keys[0] for entry in added.children.values()] if added else []
+
+
+def is_complete_list(desired: ConfigNode) -> bool:
+    """Return True if the data gives the whole set, and not only VLANs to add or remove."""
+    return bool(_find(desired, "vlan-choices") or _find(desired, "except"))
+
+
+def _compute_allowed(node: ConfigNode | None, base: frozenset[int] = _ALL) -> frozenset[int]:
+    if vlans := _find(node, "vlan-choices", "vlans"):
+        base = frozenset(parse_vlans(vlans.value))
+    elif _find(node, "vlan-choices", "none"):
+        base = frozenset()
+    elif node is not None and is_complete_list(node):
+        base = _ALL
+    removed = [leaf.value for name in ("except", "remove") if (leaf := _find(node, name))]
+    return (base | parse_vlans(_list_added(node))) - parse_vlans(removed)
+
+
+def allows_same_vlans(desired: ConfigNode, observed: ConfigNode | None) -> bool:
+    """Return True if writing the desired nodes would not change the set of allowed VLANs."""
+    try:
+        allowed = _compute_allowed(observed)
+        return _compute_allowed(desired, allowed) == allowed
+    except ValueError:
+        return False
+
+
+def join_lines(observed: ConfigNode) -> None:
+    """Merge the `add` lines that a device shows into its list."""
+    if (vlans := _find(observed, "vlan-choices", "vlans")) and (added := _list_added(observed)):
+        try:
+            vlans.value = format_vlans([vlans.value, *added]) or ""
+        except ValueError:
+            return
+        del observed.children["add-vlans",]
+
+
+def split_lines(element: etree._Element, schema: YangNode) -> None:
+    """Move what the list cannot hold to `add` lines."""
+    namespace = f"{{{schema.namespace}}}"
+    vlans = element.find(f"{namespace}vlan-choices/{namespace}vlans")
+    if vlans is None or len(vlans.text or "") <= _MAX_LIST_LENGTH:
+        return
+    vlans.text, *lines = _MAX_LINE.findall(vlans.text or "")
+    added = element.find(f"{namespace}add-vlans")
+    added = etree.SubElement(element, f"{namespace}add-vlans") if added is None else added
+    for line in lines:
+        etree.SubElement(etree.SubElement(added, f"{namespace}add"), f"{namespace}vlans").text = line
