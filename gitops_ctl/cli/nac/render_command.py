@@ -19,16 +19,19 @@ def _check_release(_context: click.Context, _parameter: click.Parameter, value: 
     return value
 
 
-@click.command("render")
-@path_argument
-@click.option("--device", required=True, metavar="NAME", help="The device to render.")
-@click.option(
+release_option = click.option(
     "--release",
     default="",
     metavar="VERSION",
     callback=_check_release,
     help="IOS-XE release, such as 17.15. Default: the newest.",
 )
+
+
+@click.command("render")
+@path_argument
+@click.option("--device", required=True, metavar="NAME", help="The device to render.")
+@release_option
 def command(path: Path, device: str, release: str) -> None:
     """Print the <native> XML that a device without any configuration would get.
 

@@ -36,6 +36,14 @@ class DeviceSpec:
     cli: Mapping[str, str] = field(default_factory=dict, repr=False)
     settings: Mapping[str, str] = field(default_factory=dict)
 
+    @property
+    def namespace(self) -> str:
+        return self.id.namespace
+
+    @property
+    def name(self) -> str:
+        return self.id.name
+
 
 def read_device_spec(tree: JsonObject, *, file: str = "") -> DeviceSpec:
     """Read an IOSXEConfig, which need not be valid."""
@@ -69,7 +77,7 @@ def read_device_specs(documents: DocumentSet) -> list[DeviceSpec]:
 def apply_raw_data(specs: Iterable[DeviceSpec], found: FoundProject) -> list[DeviceSpec]:
     """Return the specs as they would be after `nac resolve` has written the files of a project."""
     written = {document.file for document in found.documents}
-    result = []
+    result: list[DeviceSpec] = []
     own: dict[str, list[DeviceSpec]] = {}
     for spec in specs:
         (own.setdefault(spec.id.name, []) if spec.file in written else result).append(spec)

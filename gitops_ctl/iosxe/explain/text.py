@@ -38,7 +38,7 @@ def format_diff(diff: DeviceDiff) -> list[str]:
 
 def fold_diffs(diffs: Sequence[DeviceDiff]) -> list[tuple[list[str], list[str]]]:
     """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
-    names = _name_devices(diffs)
+    names = name_devices(diffs)
     devices_by_line: dict[tuple[str, int], list[int]] = {}
     for position, diff in enumerate(diffs):
         # Entries with a redacted key give equal lines, which must not merge.
@@ -53,8 +53,8 @@ def fold_diffs(diffs: Sequence[DeviceDiff]) -> list[tuple[list[str], list[str]]]
     return [([names[position] for position in positions], lines) for positions, lines in ordered]
 
 
-def _name_devices(diffs: Sequence[DeviceDiff]) -> list[str]:
-    """The device, with the namespace and the name of the object only where they tell something."""
+def name_devices(diffs: Sequence[DeviceDiff]) -> list[str]:
+    """Name each device, with the namespace and the name of the object only where they tell something."""
     has_namespaces = len({diff.namespace for diff in diffs} - {""}) > 1
     return [
         (f"{diff.namespace}/" if has_namespaces and diff.namespace else "")

@@ -1,0 +1,126 @@
+"""`gitops-ctl nac diff`."""
+
+from collections.abc import Sequence
+from pathlib import Path
+from typing import Any, Final, TypeVar
+
+import click
+
+from gitops_ctl.cli.connection import Target, cluster_options, run_async
+from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.nac.revisions import load_commit, load_work_tree
+from gitops_ctl.cli.output import Format, Result, Table, say, write_result
+from gitops_ctl.core.conditions import listed
+from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
+from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
+from gitops_ctl.iosxe.explain.text import fold_diffs, format_diff, name_devices
+from gitops_ctl.nac.device import build_object_name
+
+EXIT_DIFFERENT: Final = 2
+_Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
+
+
+@click.command("diff")
+@click.option("--device", metavar="NAME", help="Only this device.")
+@click.option("--from", "old", metavar="REVISION", help="The old revision. Default: HEAD.")
+@click.option("--to", "new", metavar="REVISION", help="The new revision. Default: the working tree.")
+@click.option(
+    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
+)
+@click.option("--observed", is_flag=True, help="Compare each IOSXEConfig in the cluster with its device, as last read.")
+@cluster_options
+@click.option("--no-fold", is_flag=True, help="List every device on its own, also where several get the same change.")
+@click.option("-o", "--output", type=click.Choice(["json", "yaml", "name"]), help="Form of output.")
+def command(device: str | None, observed: bool, no_fold: bool, output: str | None, **options: Any) -> int:
+    """Show the leaves that change on each device between two revisions, or that differ on the devices now.
+
+    Raw data in the working tree is resolved first, so an edit shows before `nac resolve` has written it.
+    Exit code 0: no difference; 2: differences; 1: something could not be compared.
+    """
+    target = Target(options["kubeconfig"], options["context"], options["namespace"])
+    if observed and (options["old"] or options["new"]):
+        raise click.UsageError("--observed cannot be combined with --from and --to")
+    if not observed and (target.kubeconfig or target.context):
+        raise click.UsageError("--kubeconfig and --context need --observed")
+    if observed:
+        from gitops_ctl.cli.nac.observed import fetch_observations  # noqa: PLC0415
+
+        objects = run_async(fetch_observations(target))
+        selected = _select(objects, device, target.namespace, where="the cluster")
+        diffs = [diff for diff in selected if diff.notes or diff.changes or diff.error]
+    else:
+        diffs = _compare_revisions(options["directory"], options["old"], options["new"], device, target.namespace)
+    _write(diffs, output=output, fold=not no_fold)
+    if any(diff.error for diff in diffs):
+        return 1
+    return EXIT_DIFFERENT if diffs else 0
+
+
+def _compare_revisions(
+    directory: Path, old: str | None, new: str | None, device: str | None, namespace: str
+) -> list[DeviceDiff]:
+    with open_checkout(directory) as checkout:
+        is_first_commit = old is None and checkout.repository.head_is_unborn
+        before = [] if is_first_commit else load_commit(checkout, old or "HEAD")
+        after = load_commit(checkout, new) if new else load_work_tree(checkout.path)
+    wanted = {id(spec) for spec in _select([*before, *after], device, namespace, where="either revision")}
+    return compare_fleets(*([spec for spec in specs if id(spec) in wanted] for specs in (before, after)))
+
+
+def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where: str) -> list[_Item]:
+    """Finding nothing is an error: in a script, a wrong name or folder must not look like "no difference"."""
+    name = build_object_name(device or "")
+    found = [
+        item
+        for item in items
+        if (device is None or name in (item.device, item.name)) and (not namespace or item.namespace in ("", namespace))
+    ]
+    if not found:
+        known = listed(sorted({item.device for item in items}))
+        hint = (
+            f"the devices are {known}"
+            if known
+            else "`gitops-ctl nac resolve PATH --write DIR` writes them from raw data"
+        )
+        raise NotFound(f"there is no IOSXEConfig{f' for the device {device}' if device else ''} in {where}", hint=hint)
+    return found
+
+
+def _write(diffs: Sequence[DeviceDiff], *, output: str | None, fold: bool) -> None:
+    names = name_devices(diffs)
+    if output is not None:
+        data: JsonObject = {"devices": [_build_tree(diff) for diff in diffs]}
+        write_result(Result("NacDiff", data, Table((), ()), tuple(names)), form=Format(output))
+        return
+    groups = (
+        fold_diffs(diffs) if fold else [([name], format_diff(diff)) for name, diff in zip(names, diffs, strict=True)]
+    )
+    for devices, lines in groups:
+        say(f"{', '.join(devices)}:", *(f"  {line}" for line in lines), "")
+    failed = sum(bool(diff.error) for diff in diffs)
+    count = len(diffs) - failed
+    summary = "1 device differs" if count == 1 else f"{count or 'No'} devices differ"
+    say(f"{summary}; {failed} could not be compared." if failed else f"{summary}.")
+
+
+def _build_tree(diff: DeviceDiff) -> JsonObject:
+    changes: list[JsonObject] = [
+        {
+            "operation": change.operation,
+            "path": change.path,
+            "pointer": change.pointer,
+            "old": change.observed or None,
+            "new": change.desired or None,
+        }
+        for change in diff.changes
+    ]
+    return {
+        "namespace": diff.namespace,
+        "name": diff.name,
+        "device": diff.device,
+        "notes": list(diff.notes),
+        "changes": changes,
+        "error": diff.error,
+    }

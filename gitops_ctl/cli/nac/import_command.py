@@ -1,0 +1,149 @@
+"""`gitops-ctl nac import`."""
+
+import os
+import sys
+import tempfile
+from pathlib import Path
+from typing import Any, Final
+
+import click
+from lxml import etree
+
+from gitops_ctl.cli.connection import Target, cluster_options, run_async
+from gitops_ctl.cli.nac.render_command import release_option
+from gitops_ctl.cli.output import Format, Result, Table, say, write_result
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.iosxe.explain.raw_data import format_raw_data, name_secret_keys
+from gitops_ctl.iosxe.mapping.facts import load_facts
+from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
+from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.validation.resolved import find_unresolved_values
+from gitops_ctl.nac.device import build_object_name
+
+MAX_XML_BYTES: Final = 64 * 2**20
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `show running-config | format netconf-xml`"
+
+
+@click.command("import")
+@click.option("--device", required=True, metavar="NAME", help="Name of the device in the data and of its CiscoDevice.")
+@click.option(
+    "--write", "file", type=click.Path(dir_okay=False, path_type=Path), help="Write the data here instead of stdout."
+)
+@click.option("--force", is_flag=True, help="Replace the file if it exists.")
+@click.option("--from-xml", type=_FILE, help="Read a saved configuration instead of a device.")
+@release_option
+@cluster_options
+@click.option("--address", help="Connect to this address, without a cluster.")
+@click.option("--port", type=click.IntRange(1, 65535), help="NETCONF port. Default: 830.")
+@click.option("--username", help="User on the device.")
+@click.option("--known-hosts", type=_FILE, help="Pins the host key. Default: ~/.ssh/known_hosts.")
+@click.option("--private-key", type=_FILE, help="Log in with this key instead of a password.")
+@click.option("-o", "--output", type=click.Choice(["json"]), help="Print the result and its report as JSON.")
+def command(device: str, file: Path | None, force: bool, release: str, output: str | None, **source: Any) -> None:
+    """Read the running configuration of a device, and write it as raw data. The device is not changed.
+
+    Address, host key and credentials come from the CiscoDevice in --namespace, or from --address and its options. The
+    password, or the passphrase of the key, is taken from GITOPS_CTL_DEVICE_PASSWORD; a terminal is asked for a password.
+    Secrets become !env references, and what no table covers is listed.
+    """
+    if not build_object_name(device) or not device.isprintable():
+        raise click.BadParameter(
+            "a name needs an ASCII letter or digit, and has at most 253 characters", param_hint="--device"
+        )
+    if file is not None and os.path.lexists(file) and not force:
+        hint = "name another file, or add --force"
+        raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
+    imported = import_configuration(parse_native(_read_source(device, source)), release=release)
+    text, keys = format_raw_data(device, imported), name_secret_keys(device, imported)
+    if file is not None:
+        _write_file(file, text)
+    if output is not None:
+        data: JsonObject = {
+            "device": device,
+            "file": str(file or ""),
+            "configuration": imported.configuration,
+            "secrets": [{"pointer": pointer, "key": key} for pointer, key in keys.items()],
+            "unmapped": list(imported.unmapped),
+        }
+        write_result(Result("NacImport", data, Table((), ())), form=Format.JSON)
+        return
+    if file is None:
+        sys.stdout.write(text)
+    say(
+        *_describe(imported, keys),
+        f"Imported {len(imported.configuration)} keys of {device}{f' into {file}' if file else ''}.",
+        err=True,
+    )
+
+
+def _read_source(device: str, source: dict[str, Any]) -> etree._Element | None:
+    given = [f"--{name.replace('_', '-')}" for name in ("from_xml", "namespace", "address") if source[name]]
+    if len(given) != 1:
+        raise click.UsageError("give one of --namespace (the CiscoDevice in a cluster), --address and --from-xml")
+    login = {name: source[name] for name in ("port", "username", "known_hosts", "private_key")}
+    if any(login.values()) and not source["address"]:
+        raise click.UsageError("--port, --username, --known-hosts and --private-key need --address")
+    if source["from_xml"]:
+        return _read_xml(source["from_xml"])
+    # The SSH and Kubernetes libraries take longer to import than a file takes to convert.
+    from gitops_ctl.cli.nac import device_access  # noqa: PLC0415
+
+    if source["address"]:
+        endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source["address"], **login))
+    else:
+        target = Target(source["kubeconfig"], source["context"], source["namespace"])
+        endpoint = run_async(device_access.fetch_endpoint(device, target))
+    return run_async(device_access.read_native(endpoint))
+
+
+def _read_xml(file: Path) -> etree._Element:
+    def refuse(message: str, line: int = 0) -> Refused:
+        return Refused(message, code=ErrorCode.USAGE, subject=f"{file}:{line}" if line else str(file), hint=_XML_HINT)
+
+    with file.open("rb") as stream:
+        data = stream.read(MAX_XML_BYTES + 1)
+    if len(data) > MAX_XML_BYTES:
+        raise refuse(f"the file is larger than {MAX_XML_BYTES // 2**20} MiB")
+    parser = etree.XMLParser(resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True)
+    try:
+        # A reply that was copied from an SSH session ends with the framing of NETCONF 1.0.
+        root = etree.fromstring(
+            data.lstrip().rstrip(b" \r\n").removesuffix(b"]]>]]>") if b"\0" not in data else data, parser
+        )
+    except etree.XMLSyntaxError as error:
+        # The parser's message can quote the text, which holds secrets.
+        raise refuse("the file is not well-formed XML", error.lineno or 0) from None
+    if root.getroottree().docinfo.internalDTD is not None:
+        raise refuse("the file declares a document type, which NETCONF forbids")
+    found: list[etree._Element] = list(root.iter(load_facts().tag))
+    if len(found) != 1:
+        raise refuse(f"the file has {len(found)} <native> elements of Cisco-IOS-XE-native; one is required")
+    return found[0]
+
+
+def _write_file(file: Path, text: str) -> None:
+    try:
+        file.parent.mkdir(parents=True, exist_ok=True)
+        with tempfile.TemporaryDirectory(prefix=".nac-import-", dir=file.parent) as staging:
+            Path(staging, "data").write_bytes(text.encode())
+            Path(staging, "data").replace(file)
+    except OSError as error:
+        message = f"the file cannot be written: {error.strerror}"
+        raise BlockedError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(file), hint="name another file") from None
+
+
+def _describe(imported: ImportResult, keys: dict[str, str]) -> list[str]:
+    lines = []
+    if imported.unmapped:
+        lines.append("Not imported, and left alone on the device:")
+        lines += [f"  {path}" for path in imported.unmapped]
+    if keys:
+        lines.append("Secrets were not copied. The project's Secret needs these keys:")
+        lines += [f"  {key}" for key in keys.values()]
+    if unresolved := list(find_unresolved_values(imported.configuration)):
+        lines.append("These values look like template expressions; remove them, or move them to a CLI template:")
+        lines += [f"  {flaw.pointer}" for flaw in unresolved]
+    return lines

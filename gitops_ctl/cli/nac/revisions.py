@@ -1,0 +1,72 @@
+"""Loads what a commit or the working tree asks of each device."""
+
+import functools
+import stat
+from dataclasses import replace
+from pathlib import Path
+
+from gitops_ctl.cli.history import Checkout
+from gitops_ctl.cli.nac.options import report_problems, resolve_files
+from gitops_ctl.documents.collection import DocumentSet, FileReader, assemble
+from gitops_ctl.documents.index import load_by_unit
+from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.tree import TreeFile
+from gitops_ctl.documents.worktree import bytes_of, scan
+from gitops_ctl.git.program import ignored_by_git
+from gitops_ctl.git.tree import walk_tree
+from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, apply_raw_data, read_device_specs
+from gitops_ctl.iosxe.validation.discovery import FoundProject, find_projects
+from gitops_ctl.iosxe.validation.project import validate_project
+from gitops_ctl.nac.files import DirectoryFiles, ListedFiles, ProjectFiles
+
+
+def load_commit(checkout: Checkout, revision: str) -> list[DeviceSpec]:
+    """A commit means what its resolved files say. Its raw data counts only if it has no IOSXEConfig at all."""
+    store = checkout.store
+    tree = store.links(checkout.commit(revision)).tree
+    documents = load_by_unit(store, tree=tree, root="")
+    blobs = {file.path: file.id for file in walk_tree(store, tree) if stat.S_ISREG(file.mode)}
+    files = ListedFiles(blobs, lambda path: store.blob(blobs[path]))
+    specs = read_device_specs(documents)
+    problems = _find_broken_configs(documents, files)
+    for found in () if specs else _find_projects(documents, files):
+        problems += _find_errors(found)
+        specs = apply_raw_data(specs, found)
+    report_problems([replace(one, message=f"in {revision}: {one.message}") for one in problems], checkout.path)
+    return specs
+
+
+def load_work_tree(root: Path) -> list[DeviceSpec]:
+    """The working tree means what `nac resolve` would write for it."""
+    entries = [TreeFile(entry.path, entry.mode) for entry in scan(root, without=frozenset(ignored_by_git(root)))]
+    load_file = functools.cache(lambda entry: load(bytes_of(entry, root=root), file=entry.path))
+    documents = assemble(
+        FileReader(lambda entry: bytes_of(entry, root=root), load_file), entries, path="", by_unit=True
+    )
+    files = DirectoryFiles(root)
+    specs = read_device_specs(documents)
+    problems = _find_broken_configs(documents, files)
+    for found in _find_projects(documents, files):
+        problems += _find_errors(found)
+        specs = apply_raw_data(specs, found)
+    report_problems(problems, root)
+    return specs
+
+
+def _find_projects(documents: DocumentSet, files: ProjectFiles) -> list[FoundProject]:
+    configs = (*documents.documents, *documents.twins)
+    return list(find_projects(files, documents=configs, data_files=documents.data_files, resolve=resolve_files))
+
+
+def _find_errors(found: FoundProject) -> list[Problem]:
+    return [problem for problem in validate_project(found.project) if problem.is_error]
+
+
+def _find_broken_configs(documents: DocumentSet, files: ProjectFiles) -> list[Problem]:
+    """An IOSXEConfig that cannot be read would look removed. Errors in other files do not matter here."""
+    return [
+        problem
+        for problem in documents.problems
+        if problem.line and files.is_file(problem.file) and b"IOSXEConfig" in files.read_file(problem.file)
+    ]

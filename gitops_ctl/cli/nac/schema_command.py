@@ -1,0 +1,17 @@
+"""`gitops-ctl nac schema`."""
+
+import json
+import sys
+
+import click
+
+from gitops_ctl.iosxe.explain.raw_schema import build_raw_schema
+
+
+@click.command("schema")
+def command() -> None:
+    """Print the JSON Schema of raw data files, for completion and checks in an editor.
+
+    It has the keys that this release maps, and accepts a ${...} expression for any value.
+    """
+    sys.stdout.write(json.dumps(build_raw_schema(), separators=(",", ":")) + "\n")

@@ -1,0 +1,28 @@
+"""Turns the status of an IOSXEConfig into the differences between its spec and its device."""
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import DriftEntry, DriftStatus
+from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
+from gitops_ctl.iosxe.plan.diff import Change
+
+
+def read_observation(config: IOSXEConfig) -> DeviceDiff:
+    """Return what a write would change, as of the last read. Without a read of this spec, that is an error."""
+    names = config.metadata.namespace, config.metadata.name, config.spec.device_ref.name
+    status = config.status
+    if config.spec.drift_policy == "pause":
+        return DeviceDiff(*names, error="driftPolicy is pause, so the device is not read")
+    if status.plan is None or status.plan.generation != config.metadata.generation:
+        why = next((f" ({one.reason})" for one in status.conditions if one.type == "Ready"), "")
+        return DeviceDiff(*names, error=f"the device has not been read for this spec{why}")
+    drift = status.drift or DriftStatus()
+    notes = [f"CLI block {block.name} is {block.state}" for block in status.cli if block.state != "Sent"]
+    if drift.total > len(drift.entries):
+        notes.append(f"the status holds the first {len(drift.entries)} of {drift.total} differences")
+    return DeviceDiff(*names, tuple(notes), tuple(map(_build_change, drift.entries)))
+
+
+def _build_change(entry: DriftEntry) -> Change:
+    key = entry.pointer[1:].partition("/")[0]
+    steps = (entry.path.removeprefix("/"),)
+    return Change(entry.operation, steps, entry.pointer, key, entry.desired or "", entry.observed or "")
