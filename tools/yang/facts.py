@@ -57,7 +57,7 @@ class FactsBuilder:
             self._use(target)
             if is_secret and target.kind.startswith("leaf"):
                 self._secret.add(target)
-            if row.converter and CONVERTERS[row.converter].normalize and target.kind == "leaf":
+            if row.converter and CONVERTERS[row.converter].normalize and target.kind.startswith("leaf"):
                 self._compare[target] = row.converter
 
     def _resolve(

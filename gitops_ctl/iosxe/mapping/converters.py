@@ -96,6 +96,10 @@ def _export_vlans(text: str) -> JsonValue:
     return {key: items for key, items in (("ids", ids), ("ranges", ranges)) if items}
 
 
+def _export_vlan_ranges(text: str) -> JsonValue:
+    return [{"from": first, "to": last} for first, last in _group_runs(parse_vlans(text))]
+
+
 def _normalize_vlans(text: str) -> str:
     try:
         return format_vlans(text) or ""
@@ -104,19 +108,20 @@ def _normalize_vlans(text: str) -> str:
 
 
 _VLAN_SCHEMA: Final[JsonObject] = {"type": ["integer", "string"]}
+_VLAN_RANGES_SCHEMA: Final[JsonObject] = {
+    "type": "array",
+    "items": {
+        "type": "object",
+        "additionalProperties": False,
+        "properties": {"from": _VLAN_SCHEMA, "to": _VLAN_SCHEMA},
+    },
+}
 _VLAN_SET_SCHEMA: Final[JsonObject] = {
     "type": ["object", "array", "string", "integer"],
     "additionalProperties": False,
     "properties": {
         "ids": {"type": "array", "items": _VLAN_SCHEMA},
-        "ranges": {
-            "type": "array",
-            "items": {
-                "type": "object",
-                "additionalProperties": False,
-                "properties": {"from": _VLAN_SCHEMA, "to": _VLAN_SCHEMA},
-            },
-        },
+        "ranges": _VLAN_RANGES_SCHEMA,
     },
 }
 
@@ -150,6 +155,10 @@ CONVERTERS: Final[dict[str, Converter]] = {
     ),
     # {ids, ranges} to one item per VLAN
     "vlan_ids": Converter(_list_vlans, _export_vlans, None, _VLAN_SET_SCHEMA, ("ids", "ranges.from", "ranges.to")),
+    # [{from, to}] to one item per VLAN
+    "vlan_ranges": Converter(
+        lambda ranges: _list_vlans({"ranges": ranges}), _export_vlan_ranges, None, _VLAN_RANGES_SCHEMA, ("from", "to")
+    ),
     # A string such as "10,20-29" that is compared as a set
     "vlan_text": Converter(str, str, _normalize_vlans),
     # "00:00:5e:00:53:01" to "0000.5e00.5301"

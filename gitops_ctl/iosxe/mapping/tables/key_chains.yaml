@@ -1,0 +1,47 @@
+$list: key/chain[name={name}]
+macsec: macsec
+tcp: tcp
+keys:
+  $list: key[id={id}]
+  cryptographic_algorithm: cryptographic-algorithm-choice/default
+  cryptographic_algorithm_tcp: cryptographic-algorithm-choice/tcp
+  cryptographic_algorithm_macsec: cryptographic-algorithm-choice/macsec
+  key_string_encryption: {$to: key-string/encryption, $writeonly: true}
+  key_string_key: {$to: key-string/key, $secret: true}
+  accept_lifetime_local: accept-lifetime/lifetime-group-v1/local
+  accept_lifetime_start_time: accept-lifetime/lifetime-group-v1/start-hh-mm-ss
+  accept_lifetime_start_month: accept-lifetime/lifetime-group-v1/start-month
+  accept_lifetime_start_day: accept-lifetime/lifetime-group-v1/start-day
+  accept_lifetime_start_year: accept-lifetime/lifetime-group-v1/start-year
+  accept_lifetime_duration: accept-lifetime/lifetime-group-v1/duration
+  accept_lifetime_infinite: accept-lifetime/lifetime-group-v1/infinite
+  accept_lifetime_end_time: accept-lifetime/lifetime-group-v1/end-hh-mm-ss
+  accept_lifetime_end_month: accept-lifetime/lifetime-group-v1/end-month
+  accept_lifetime_end_day: accept-lifetime/lifetime-group-v1/end-day
+  accept_lifetime_end_year: accept-lifetime/lifetime-group-v1/end-year
+  send_lifetime_local: send-lifetime/lifetime-group-v1/local
+  send_lifetime_start_time: send-lifetime/lifetime-group-v1/start-hh-mm-ss
+  send_lifetime_start_month: send-lifetime/lifetime-group-v1/start-month
+  send_lifetime_start_day: send-lifetime/lifetime-group-v1/start-day
+  send_lifetime_start_year: send-lifetime/lifetime-group-v1/start-year
+  send_lifetime_duration: send-lifetime/lifetime-group-v1/duration
+  send_lifetime_infinite: send-lifetime/lifetime-group-v1/infinite
+  send_lifetime_end_time: send-lifetime/lifetime-group-v1/end-hh-mm-ss
+  send_lifetime_end_month: send-lifetime/lifetime-group-v1/end-month
+  send_lifetime_end_day: send-lifetime/lifetime-group-v1/end-day
+  send_lifetime_end_year: send-lifetime/lifetime-group-v1/end-year
+  macsec_lifetime_local: macsec-lifetime/lifetime/lifetime-group-v1/local
+  macsec_lifetime_start_time: macsec-lifetime/lifetime/lifetime-group-v1/start-hh-mm-ss
+  macsec_lifetime_start_month: macsec-lifetime/lifetime/lifetime-group-v1/start-month
+  macsec_lifetime_start_day: macsec-lifetime/lifetime/lifetime-group-v1/start-day
+  macsec_lifetime_start_year: macsec-lifetime/lifetime/lifetime-group-v1/start-year
+  macsec_lifetime_duration: macsec-lifetime/lifetime/lifetime-group-v1/duration
+  macsec_lifetime_infinite: macsec-lifetime/lifetime/lifetime-group-v1/infinite
+  macsec_lifetime_end_time: macsec-lifetime/lifetime/lifetime-group-v1/end-hh-mm-ss
+  macsec_lifetime_end_month: macsec-lifetime/lifetime/lifetime-group-v1/end-month
+  macsec_lifetime_end_day: macsec-lifetime/lifetime/lifetime-group-v1/end-day
+  macsec_lifetime_end_year: macsec-lifetime/lifetime/lifetime-group-v1/end-year
+  send_id: send-id
+  recv_id: recv-id
+  include_tcp_options: include-tcp-options
+  accept_ao_mismatch: accept-ao-mismatch

@@ -1,0 +1,27 @@
+$at: mpls/label
+label_protocol: protocol
+label_mode_all_vrfs_all_afs_per_vrf: mode/all-vrfs/protocol/all-afs/per-vrf
+label_mode_all_vrfs_all_afs_per_prefix: mode/all-vrfs/protocol/all-afs/per-prefix
+label_mode_all_vrfs_all_afs_per_ce: mode/all-vrfs/protocol/all-afs/per-ce
+label_mode_all_vrfs_all_afs_vrf_conn_aggr: mode/all-vrfs/protocol/all-afs/vrf-conn-aggr
+label_mode_all_vrfs_bgp_vpnv4_per_vrf: mode/all-vrfs/protocol/bgp-vpnv4/per-vrf
+label_mode_all_vrfs_bgp_vpnv4_per_prefix: mode/all-vrfs/protocol/bgp-vpnv4/per-prefix
+label_mode_all_vrfs_bgp_vpnv4_per_ce: mode/all-vrfs/protocol/bgp-vpnv4/per-ce
+label_mode_all_vrfs_bgp_vpnv4_vrf_conn_aggr: mode/all-vrfs/protocol/bgp-vpnv4/vrf-conn-aggr
+label_mode_all_vrfs_bgp_vpnv6_per_vrf: mode/all-vrfs/protocol/bgp-vpnv6/per-vrf
+label_mode_all_vrfs_bgp_vpnv6_per_prefix: mode/all-vrfs/protocol/bgp-vpnv6/per-prefix
+label_mode_all_vrfs_bgp_vpnv6_per_ce: mode/all-vrfs/protocol/bgp-vpnv6/per-ce
+label_mode_all_vrfs_bgp_vpnv6_vrf_conn_aggr: mode/all-vrfs/protocol/bgp-vpnv6/vrf-conn-aggr
+# Module 0.1.0
+label_mode_all_vrfs_protocol_all_afs_per_vrf: mode/all-vrfs/protocol/all-afs/per-vrf
+label_mode_all_vrfs_protocol_all_afs_per_prefix: mode/all-vrfs/protocol/all-afs/per-prefix
+label_mode_all_vrfs_protocol_all_afs_per_ce: mode/all-vrfs/protocol/all-afs/per-ce
+label_mode_all_vrfs_protocol_all_afs_vrf_conn_aggr: mode/all-vrfs/protocol/all-afs/vrf-conn-aggr
+label_mode_all_vrfs_protocol_bgp_vpnv4_per_vrf: mode/all-vrfs/protocol/bgp-vpnv4/per-vrf
+label_mode_all_vrfs_protocol_bgp_vpnv4_per_prefix: mode/all-vrfs/protocol/bgp-vpnv4/per-prefix
+label_mode_all_vrfs_protocol_bgp_vpnv4_per_ce: mode/all-vrfs/protocol/bgp-vpnv4/per-ce
+label_mode_all_vrfs_protocol_bgp_vpnv4_vrf_conn_aggr: mode/all-vrfs/protocol/bgp-vpnv4/vrf-conn-aggr
+label_mode_all_vrfs_protocol_bgp_vpnv6_per_vrf: mode/all-vrfs/protocol/bgp-vpnv6/per-vrf
+label_mode_all_vrfs_protocol_bgp_vpnv6_per_prefix: mode/all-vrfs/protocol/bgp-vpnv6/per-prefix
+label_mode_all_vrfs_protocol_bgp_vpnv6_per_ce: mode/all-vrfs/protocol/bgp-vpnv6/per-ce
+label_mode_all_vrfs_protocol_bgp_vpnv6_vrf_conn_aggr: mode/all-vrfs/protocol/bgp-vpnv6/vrf-conn-aggr

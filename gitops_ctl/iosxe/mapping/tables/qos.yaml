@@ -1,0 +1,1 @@
+queue_softmax_multiplier: qos/queue-softmax-multiplier/value

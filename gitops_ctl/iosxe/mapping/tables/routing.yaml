@@ -1,0 +1,350 @@
+$blocks:
+  - &next_hop
+    $atomic: true
+    distance: metric
+    name: name
+    permanent: permanent
+    tag: tag
+  - &next_hops
+    - $when: "!ip && !track_id"
+      $list: fwd-list[fwd={interface_type}{interface_id}]
+      <<: *next_hop
+      global: global
+    - $when: ip && !track_id
+      $list: fwd-list[fwd={ip}]
+      <<: *next_hop
+      global: global
+    - $when: "!ip && track_id"
+      $list: fwd-list-with-track[fwd={interface_type}{interface_id}]
+      <<: *next_hop
+      track_id: track-id-name/id
+    - $when: ip && track_id
+      $list: fwd-list-with-track[fwd={ip}]
+      <<: *next_hop
+      track_id: track-id-name/id
+
+  # What a BGP session has, as a template, a neighbor or a neighbor in a VRF.
+  - &bgp_session
+    remote_as: remote-as
+    description: description
+    disable_connected_check: disable-connected-check
+    ebgp_multihop: ebgp-multihop
+    ebgp_multihop_max_hop: ebgp-multihop/max-hop
+    update_source_interface_id: update-source/interface/{update_source_interface_type:@interface}
+  - &bgp_session_options
+    inherit_peer_session: inherit/peer-session
+    ao_keychain: ao/keychain-name
+    ao_include_tcp_options: ao/include-tcp-options
+    ao_accept_mismatch_connections: ao/accept-ao-mismatch-connections
+  - &bgp_neighbor
+    <<: *bgp_session
+    shutdown: shutdown
+    cluster_id: cluster-id
+    fall_over_default_route_map: fall-over/default/route-map
+    fall_over_bfd: fall-over/bfd
+    fall_over_bfd_multi_hop: fall-over/bfd/multi-hop
+    fall_over_bfd_single_hop: fall-over/bfd/single-hop
+    fall_over_bfd_check_control_plane_failure: fall-over/bfd/check-control-plane-failure
+    fall_over_bfd_strict_mode: fall-over/bfd/strict-mode
+    fall_over_maximum_metric_route_map: fall-over/maximum-metric/route-map
+    local_as: local-as/as-no
+    local_as_no_prepend: local-as/no-prepend
+    local_as_replace_as: local-as/replace-as
+    local_as_dual_as: local-as/dual-as
+    password_type: {$to: password/enctype, $writeonly: true}
+    password: {$to: password/text, $secret: true}
+    timers_keepalive: timers/keepalive-interval
+    timers_holdtime: timers/holdtime
+    timers_minimum_neighbor_holdtime: timers/minimum-neighbor-hold
+    ttl_security_hops: ttl-security/hops
+  - &bgp_activation
+    $list: neighbor[id={ip}]
+    activate: {$to: activate, $default: true}
+    send_community: send-community/send-community-where
+  - &bgp_policy
+    <<: *bgp_activation
+    route_reflector_client: route-reflector-client
+    soft_reconfiguration: soft-reconfiguration
+  - &bgp_unicast_policy
+    <<: *bgp_policy
+    default_originate: default-originate
+    default_originate_route_map: default-originate/route-map
+    route_maps:
+      $list: route-map[inout={direction}]
+      name: route-map-name
+  - &bgp_network
+    $atomic: true
+    route_map: route-map
+    backdoor: backdoor
+  - &bgp_ipv4
+    distance_bgp_external: distance/bgp/extern-as
+    distance_bgp_internal: distance/bgp/internal-as
+    distance_bgp_local: distance/bgp/local
+    ipv4_unicast_maximum_paths_ebgp: maximum-paths/ebgp
+    admin_distances:
+      $list: distance/adm-distance[distance={distance}][srcip={source_ip}][wildbits={wildcard}]
+      acl: acl
+    networks:
+      - $when: mask
+        $list: network/with-mask[number={network}][mask={mask}]
+        <<: *bgp_network
+      - $when: "!mask"
+        $list: network/no-mask[number={network}]
+        <<: *bgp_network
+  - &bgp_redistribute
+    connected: connected
+    connected_route_map: connected/route-map
+    connected_metric: connected/metric
+    static: static
+  - &bgp_redistribute_ipv4
+    <<: *bgp_redistribute
+    static_route_map: static/default/route-map
+    static_metric: static/default/metric
+  - &bgp_redistribute_ipv6
+    $at: redistribute-v6
+    <<: *bgp_redistribute
+    static_route_map: static/route-map
+    static_metric: static/metric
+
+  - &eigrp
+    autonomous_system: autonomous-system
+    router_id: eigrp/router-id
+    auto_summary: {$to: "topology/topo-base[topology-base=base]/auto-summary", $default: false}
+    shutdown: shutdown
+    networks:
+      $list: network/address-wildcard[ipv4-address={ip}][wildcard={wildcard}]
+
+  - &ospf
+    router_id: router-id
+    shutdown: shutdown
+    priority: priority
+    default_metric: default-metric
+    distance: distance/distance
+    domain_tag: domain-tag
+    log_adjacency_changes: {$to: log-adjacency-changes, $when: log_adjacency_changes_detail!=true}
+    log_adjacency_changes_detail: log-adjacency-changes-detail/log-adjacency-changes/detail
+    max_metric_router_lsa: max-metric/router-lsa
+    max_metric_router_lsa_external_lsa_metric: max-metric/router-lsa/external-lsa/metric
+    max_metric_router_lsa_include_stub: max-metric/router-lsa/include-stub
+    max_metric_router_lsa_on_startup_time: max-metric/router-lsa/on-startup/time
+    max_metric_router_lsa_on_startup_wait_for_bgp: max-metric/router-lsa/on-startup/wait-for-bgp
+    max_metric_router_lsa_summary_lsa_metric: max-metric/router-lsa/summary-lsa/metric
+    mpls_ldp_autoconfig: mpls/ldp/autoconfig
+    mpls_ldp_sync: mpls/ldp/sync
+    nsf_cisco: nsf/nsf-cisco
+    nsf_cisco_enforce_global: nsf/nsf-cisco/enforce/global
+    nsf_ietf: nsf/nsf-ietf
+    nsf_ietf_restart_interval: nsf/nsf-ietf/restart-interval
+    distribute_list_in: distribute-list/access-list/access-list-in[in=in]/ex-access-list
+    distribute_list_out: distribute-list/access-list/access-list-out[out=out]/ex-access-list
+    bfd_all_interfaces: bfd/all-interfaces
+    default_information_originate: default-information/originate
+    default_information_originate_always: default-information/originate/always
+    default_information_originate_metric: default-information/originate/metric
+    default_information_originate_metric_type: default-information/originate/metric-type
+    default_information_originate_route_map: default-information/originate/route-map
+    auto_cost_reference_bandwidth: auto-cost/reference-bandwidth
+    # The default and the list are cases of one choice, so false is not written beside the list.
+    passive_interface_default:
+      - {$to: passive-interface/default, $when: "!passive_interfaces"}
+      - {$to: passive-interface/default, $when: passive_interfaces && .=true}
+    passive_interfaces:
+      $list: passive-interface
+      $shared: true
+      $also: {$to: interface, $value: "{interface_type}{interface_id}"}
+    non_passive_interfaces:
+      $unsupported: the YANG models of 17.15 have no node for it
+    neighbors:
+      $list: neighbor[ip={ip}]
+      priority: priority
+      cost: cost
+    networks:
+      $list: network[ip={ip}][wildcard={wildcard}]
+      area: area
+    summary_addresses:
+      $list: summary-address[ip={ip}][mask={mask}]
+    areas:
+      $list: area[area-id={id}]
+      authentication_message_digest: authentication/message-digest
+      nssa: nssa
+      nssa_default_information_originate: nssa/nssa-options/default-information-originate
+      nssa_default_information_originate_metric: nssa/nssa-options/default-information-originate/metric
+      nssa_default_information_originate_metric_type: nssa/nssa-options/default-information-originate/metric-type
+      nssa_no_summary: nssa/nssa-options/no-summary
+      nssa_no_redistribution: nssa/nssa-options/no-redistribution
+    redistribute:
+      $at: redistribute
+      connected: connected/subnets
+      connected_metric: connected/metric
+      connected_metric_type: connected/metric-type
+      connected_route_map: connected/route-map
+      connected_tag: connected/tag
+      static: static/subnets
+      static_metric: static/metric
+      static_metric_type: static/metric-type
+      static_route_map: static/route-map
+      static_tag: static/tag
+      ospf:
+        $list: ospf[process-id={process_id}]
+        match_internal: match/internal
+        match_external_1: {$to: match/external-1, $when: .=true, $value: 1}
+        match_external_2: {$to: match/external-2, $when: .=true, $value: 2}
+        match_nssa_external_1: {$to: match/nssa-external-1, $when: .=true, $value: 1}
+        match_nssa_external_2: {$to: match/nssa-external-2, $when: .=true, $value: 2}
+        metric: metric
+        metric_type: metric-type
+        subnets: subnets
+        route_map: route-map
+        tag: tag
+        nssa_only: nssa-only
+        vrf: vrf
+
+static_routes:
+  - $when: "!vrf"
+    $list: ip/route/ip-route-interface-forwarding-list[prefix={prefix}][mask={mask}]
+    next_hops: *next_hops
+  - $when: vrf
+    $list: ip/route/vrf[name={vrf}]/ip-route-interface-forwarding-list[prefix={prefix}][mask={mask}]
+    next_hops: *next_hops
+
+bgp:
+  $at: router/bgp[id={as_number}]
+  default_ipv4_unicast: bgp/default/ipv4-unicast
+  log_neighbor_changes: bgp/log-neighbor-changes
+  router_id: bgp/router-id/ip-id
+  graceful_restart: bgp/gr-options/graceful-restart
+  update_delay: bgp/update-delay
+  router_id_interface_id: bgp/router-id/interface/{router_id_interface_type:@interface}
+  peer_session_templates:
+    $list: template/peer-session[name={template_name}]
+    <<: [*bgp_session, *bgp_session_options]
+  template_peer_policies:
+    $list: template/peer-policy[name={name}]
+    send_community: send-community/send-community-where
+    route_reflector_client: route-reflector-client
+    allowas_in_as_number: allowas-in/as-number
+    as_override_split_horizon: as-override/split-horizon
+    route_maps:
+      $list: route-map1[inout={direction}]
+      route_map_name: route-map-name
+  neighbors:
+    $list: neighbor[id={ip}]
+    <<: [*bgp_neighbor, *bgp_session_options]
+    fall_over_default_enable: fall-over/default/enable
+    log_neighbor_changes: log-neighbor-changes
+    peer_group: peer-group/peer-group-name
+  bmp_servers:
+    $list: bmp/server[id={id}]
+    address: address-config/address
+    port_number: address-config/port-number
+    activate: activate
+    description: description
+    failure_retry_delay: failure-retry-delay
+    flapping_delay: flapping-delay
+    initial_delay: initial-delay
+    stats_reporting_period: stats-reporting-period
+    update_source_interface_id: update-source/{update_source_interface_type:@interface}
+  address_family:
+    $at: address-family
+    ipv4_unicast:
+      $at: no-vrf/ipv4[af-name=unicast]/ipv4-unicast
+      $also: {$to: ..}
+      <<: *bgp_ipv4
+      ipv4_unicast_maximum_paths_ibgp: maximum-paths/ibgp-leaf
+      aggregate_addresses:
+        $list: aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
+      redistribute: {$at: redistribute, <<: *bgp_redistribute_ipv4}
+      neighbors:
+        <<: *bgp_unicast_policy
+        inherit_peer_policy: inherit/peer-policy
+      vrfs:
+        $list: ../../../with-vrf/ipv4[af-name=unicast]/vrf[name={vrf}]/ipv4-unicast
+        $also: {$to: ..}
+        <<: *bgp_ipv4
+        ipv4_unicast_maximum_paths_ibgp: maximum-paths/ibgp/max
+        advertise_l2vpn_evpn: advertise/l2vpn/evpn
+        import_path_selection_all: import/path/selection/all
+        router_id: bgp/router-id/ip-id
+        router_id_interface_id: bgp/router-id/interface/{router_id_interface_type:@interface}
+        aggregate_addresses:
+          $list: aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
+          summary_only: summary-only
+        redistribute: {$at: redistribute-vrf, <<: *bgp_redistribute_ipv4}
+        neighbors:
+          <<: [*bgp_unicast_policy, *bgp_neighbor]
+          log_neighbor_changes: {$to: log-neighbor-changes/disable, $value: "{.:true=false|false=true}"}
+          ha_mode_graceful_restart: ha-mode/graceful-restart
+          next_hop_self: next-hop-self
+          next_hop_self_all: next-hop-self/all
+          advertisement_interval: advertisement-interval
+    ipv6_unicast:
+      $at: no-vrf/ipv6[af-name=unicast]/ipv6-unicast
+      $also: {$to: ..}
+      networks:
+        $list: network[number={network}]
+        <<: *bgp_network
+      redistribute: *bgp_redistribute_ipv6
+      neighbors:
+        <<: *bgp_unicast_policy
+        route_maps:
+          - $when: "!in_out"
+            $list: route-map[inout={direction}]
+            name: route-map-name
+          - $when: in_out  # module 0.1.0
+            $list: route-map[inout={in_out}]
+            route_map_name: route-map-name
+      vrfs:
+        $list: ../../../with-vrf/ipv6[af-name=unicast]/vrf[name={vrf}]/ipv6-unicast
+        $also: {$to: ..}
+        advertise_l2vpn_evpn: advertise/l2vpn/evpn
+        networks:
+          $list: network[number={network}]
+          <<: *bgp_network
+          evpn: evpn
+        redistribute: *bgp_redistribute_ipv6
+    l2vpn_evpn:
+      $at: no-vrf/l2vpn[af-name=evpn]/l2vpn-evpn
+      $also: {$to: ..}
+      rewrite_evpn_rt_asn: rewrite-evpn-rt-asn
+      bgp_nexthop_trigger_delay: bgp/nexthop/trigger/delay
+      neighbors:
+        <<: *bgp_policy
+        inherit_peer_policy: inherit/peer-policy
+        route_maps:
+          $list: route-map[inout={in_out}]
+          name: route-map-name
+    ipv4_mvpn:
+      $at: no-vrf/ipv4[af-name=mvpn]/ipv4-mvpn
+      $also: {$to: ..}
+      neighbors: *bgp_activation
+    vpnv4_unicast:
+      enable: no-vrf/vpnv4[af-name=unicast]
+    vpnv6_unicast:
+      enable: no-vrf/vpnv6[af-name=unicast]
+
+eigrp_processes:
+  - $when: "!vrf"
+    $list: router/router-eigrp/eigrp/named-mode[name={name}]/address-family/ipv4/af-ipv4[unicast=unicast]
+    <<: *eigrp
+  - $when: vrf
+    $list: router/router-eigrp/eigrp/named-mode[name={name}]/address-family/ipv4/af-ipv4-vrf[vrf={vrf}]
+    <<: *eigrp
+
+isis_processes:
+  $list: router/isis-container/isis[area-tag={area_tag}]
+  nets:
+    $list: net[tag={tag}]
+  metric_style_wide: metric-style/wide
+  metric_style_narrow: metric-style/narrow
+  metric_style_transition: metric-style/transition
+  log_adjacency_changes: log-adj-changes/log-adjacency-changes
+  log_adjacency_changes_all: log-adj-changes/all
+
+ospf_processes:
+  - $when: "!vrf"
+    $list: router/router-ospf/ospf/process-id[id={id}]
+    <<: *ospf
+    fast_reroute_per_prefix_enable_prefix_priority: fast-reroute/per-prefix/enable/prefix-priority
+  - $when: vrf
+    $list: router/router-ospf/ospf/process-id-vrf[id={id}][vrf={vrf}]
+    <<: *ospf
