@@ -11,6 +11,7 @@ import msgspec
 FACTS_FILE: Final = Path(__file__).parent / "yang-facts.json"
 MODULE_PREFIX: Final = "Cisco-IOS-XE-"
 NAMESPACE_PREFIX: Final = f"http://cisco.com/ns/yang/{MODULE_PREFIX}"
+_IRREGULAR_NAMESPACES: Final = {name: f"http://cisco.com/ns/yang/ios-xe/{name}" for name in ("sisf", "template")}
 
 NodeKind: TypeAlias = Literal["container", "presence", "list", "leaf", "leaf-list"]
 
@@ -111,7 +112,7 @@ def load_facts() -> YangNode:
         record = stored.nodes[node_id]
         return YangNode(
             name=record.name,
-            namespace=NAMESPACE_PREFIX + record.module,
+            namespace=_IRREGULAR_NAMESPACES.get(record.module, NAMESPACE_PREFIX + record.module),
             kind=record.kind,
             keys=record.keys,
             type=stored.types.get(record.type, ()),

@@ -75,7 +75,7 @@ class TableReader:
         items: dict[tuple[int, str], Any] = {}
         for row in rows:
             for node, bindings in self._match_row(row, scopes, base, {}):
-                if OWN_VALUE in bindings:
+                if OWN_VALUE in bindings and not (row.converter and node in self._claimed):
                     self._claimed.add(node)
                     _store(bindings, scopes)
                     items[int(bindings.get(POSITION, 0)), _format(bindings[OWN_VALUE])] = bindings[OWN_VALUE]
