@@ -1,7 +1,7 @@
 # The targets of a day.  `make` alone prints them; each makes .venv from the lock file first when that is needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-cni demo-topology demo-rollout test check sim faults bench soak peers conformance docs
+.PHONY: help demo demo-cni demo-topology demo-rollout test test-tools check sim faults bench soak peers conformance docs
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -16,7 +16,7 @@ help:
 	@echo 'make demo-cni      a cluster moves from kube-proxy to Cilium and back, with pull requests on a real Gitea'
 	@echo 'make demo-topology racks come into an inventory in Git, with a real Kueue and Node Feature Discovery'
 	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
-	@echo 'make test          all tests in everyday size; builds the real components once, beside the fast tests'
+	@echo 'make test          all tests in everyday size; downloads or builds the real components once, beside the fast tests'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
 	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
 	@echo 'make faults        tests of docs/what-can-go-wrong.md and of the promises; lists the ids without one'
@@ -29,19 +29,25 @@ help:
 .venv/.synced: uv.lock pyproject.toml tools/setup.sh
 	@tools/setup.sh
 
-demo: .venv/.synced
+.venv/.runtime: uv.lock pyproject.toml tools/setup.sh
+	@tools/setup.sh runtime
+
+test-tools:
+	@tools/setup.sh test-tools
+
+demo: .venv/.runtime
 	@$(BIN)/gitops-ctl demo
 
-demo-cni: .venv/.synced
+demo-cni: .venv/.runtime
 	@$(BIN)/gitops-ctl demo cni
 
-demo-topology: .venv/.synced
+demo-topology: .venv/.runtime
 	@$(BIN)/gitops-ctl demo topology
 
-demo-rollout: .venv/.synced
+demo-rollout: .venv/.runtime
 	@$(BIN)/gitops-ctl demo rollout
 
-test: .venv/.synced
+test: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(PYTEST) $(SPREAD) -m 'not soak'
 
 check: .venv/.synced
@@ -57,18 +63,18 @@ check: .venv/.synced
 sim: .venv/.synced
 	@$(PYTEST) -n auto --dist worksteal -m simulation -k '$(ONLY)'
 
-faults: .venv/.synced
+faults: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(BIN)/python -m tools.faults
 
 bench: .venv/.synced
 	@$(BIN)/python -m tools.peers
 	@$(BIN)/python -m tools.bench
 
-soak: .venv/.synced
+soak: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers
 	@$(PYTEST) -m 'soak or property' --hypothesis-profile random --timeout 7200
 
-peers: .venv/.synced
+peers: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers
 	@$(PYTEST) -m peers
 

@@ -2,7 +2,15 @@
 
 from hypothesis import settings
 
-from tests.support.cluster import audit_log, control_plane, kube_admin, kube_user, namespace, pytest_configure
+from tests.support.cluster import (
+    audit_log,
+    control_plane,
+    kube_admin,
+    kube_user,
+    namespace,
+    newest_control_plane,
+    pytest_configure,
+)
 from tests.support.examples import RANDOM
 from tests.support.gitea import gitea, gitea_unsigned
 from tests.support.kueue import kueue, kueue_manager
@@ -31,6 +39,7 @@ __all__ = [
     "kueue",
     "kueue_manager",
     "namespace",
+    "newest_control_plane",
     "nfd",
     "peer_plane",
     "pytest_collection",

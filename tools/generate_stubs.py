@@ -7,6 +7,7 @@ With `--check` nothing is written: the status is 1 when a fresh run gives someth
 """
 
 import argparse
+import asyncio
 import hashlib
 import importlib.metadata
 import json
@@ -21,6 +22,9 @@ from importlib.resources import files
 from pathlib import Path
 
 from grpc_tools import protoc
+
+from gitops_ctl.local.golang import ensure_go
+from gitops_ctl.local.progress import stderr_progress
 
 ROOT = Path(__file__).parent.parent
 TARGET = ROOT / "gitops_ctl" / "netpb"
@@ -90,7 +94,7 @@ def module_folder(published: Published = TALOS) -> Path:
     """Where the sources of the module lie, fetched first when they are not in the module cache."""
     # Outside of any module, so that nobody's go.mod is looked at.
     module, version = published.module, published.version
-    command = ["go", "mod", "download", "-json", f"{module}@{version}"]
+    command = [asyncio.run(ensure_go(progress=stderr_progress())), "mod", "download", "-json", f"{module}@{version}"]
     found = json.loads(subprocess.run(command, check=True, capture_output=True, cwd="/").stdout)
     if found["Sum"] != published.sum:
         raise SystemExit(f"{module} {version} has the checksum {found['Sum']}, pinned is {published.sum}")

@@ -1,7 +1,11 @@
 #!/bin/sh
 # Makes .venv from the lock file.  Says what is missing on this machine, with the command that installs it, before anything is done.
+#   setup.sh               all dependency groups
+#   setup.sh runtime       only what the product and its demos need
+#   setup.sh test-tools    installs nothing; also checks for the programs that only tests need
 set -eu
 cd "$(dirname "$0")/.."
+MODE=${1:-dev}
 UV_VERSION=0.13.9
 PYTHON_IS_NAMED=${PYTHON:+yes}
 PYTHON=${PYTHON:-python3}
@@ -33,9 +37,12 @@ need() { # need PROGRAM APT DNF APK BREW
 }
 need "$PYTHON" python3-venv python3 python3 python3
 need git git git git git
-need gpg gnupg gnupg2 gnupg gnupg
-need ssh-keygen openssh-client openssh-clients openssh-keygen openssh
-need sshd openssh-server openssh-server openssh-server openssh
+if [ "$MODE" = test-tools ]; then
+    need gpg gnupg gnupg2 gnupg gnupg
+    need ssh-keygen openssh-client openssh-clients openssh-keygen openssh
+    need sshd openssh-server openssh-server openssh-server openssh
+    need npm npm npm npm node
+fi
 if [ -n "$missing" ]; then
     echo "missing:$missing" >&2
     echo "install: $install$packages" >&2
@@ -51,10 +58,7 @@ if ! "$PYTHON" -c 'import ensurepip, venv' 2>/dev/null; then
     echo "install: $install $(named python3-venv python3 python3 python3)" >&2
     exit 1
 fi
-if ! command -v go >/dev/null 2>&1 && [ ! -x /usr/local/go/bin/go ] && [ -z "${KUBEBUILDER_ASSETS:-}" ]; then
-    echo "note: Go is not installed; it is needed once, to build the control plane" >&2
-    echo "install: Go 1.26 or newer, an archive of https://go.dev/dl unpacked in /usr/local" >&2
-fi
+[ "$MODE" != test-tools ] || exit 0
 
 # uv lives beside .venv, because it removes from .venv whatever the lock file does not name.
 uv=.uv/bin/uv
@@ -75,5 +79,11 @@ if [ ! -x .venv/bin/python ]; then
     "$runner" -m venv --without-pip .venv
 fi
 echo "installing the packages of uv.lock"
-UV_PYTHON_DOWNLOADS=never "$uv" sync --frozen --quiet --python .venv/bin/python
-touch .venv/.synced
+export UV_PYTHON_DOWNLOADS=never
+if [ "$MODE" = runtime ]; then
+    "$uv" sync --frozen --quiet --python .venv/bin/python --no-default-groups --inexact
+else
+    "$uv" sync --frozen --quiet --python .venv/bin/python
+    touch .venv/.synced
+fi
+touch .venv/.runtime

@@ -45,7 +45,9 @@ _directory = click.option(
 )
 @click.option("--foreground", is_flag=True, help="Stay, and stop the system with Ctrl-C.")
 @click.option("--audit", is_flag=True, help="Let the API server write an audit log.")
-@click.option("--nodes", type=click.IntRange(0, 1000), default=0, help="Number of simulated Nodes (kwok).")
+@click.option(
+    "--nodes", type=click.IntRange(0, 1000), default=0, help="Number of simulated Nodes; above 16, kwok is built."
+)
 @click.option("--forge", is_flag=True, help="Run a Gitea beside it: repositories, pull requests and reviews.")
 @click.option("--manager/--no-manager", default=True, show_default=True, help="Install gitops-ctl and run its manager.")
 @_directory
@@ -66,8 +68,8 @@ def up(  # noqa: PLR0913 - each is an option
     """Start Kubernetes and the manager of gitops-ctl on this machine and print the kubeconfig.
 
     Takes the first that works: the cluster of --kubeconfig, the programs in KUBEBUILDER_ASSETS, a kind cluster when a container
-    engine answers, or programs that are built once from Go modules (about ten minutes on two cores).  Into a cluster that is named
-    nothing is installed: `gitops-ctl bootstrap` does that.  With --audit, --nodes, --forge or --foreground kind is passed over.
+    engine answers, or programs that are downloaded once from conda-forge (112 MB; off x86-64 they are built from Go modules).  Into a
+    cluster that is named nothing is installed: `gitops-ctl bootstrap` does that.  With --audit, --nodes, --forge or --foreground kind is passed over.
     """
     asked = {"--forge": forge, "--foreground": foreground, "--audit": audit, "--nodes": nodes}
     if (option := next(filter(asked.get, asked), "")) and (kubeconfig is not None or provider == Provider.KIND.value):

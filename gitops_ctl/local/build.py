@@ -22,18 +22,13 @@ from typing import IO
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.local.golang import INSTALL_HINT, Go, ask_go, build_program, find_go
+from gitops_ctl.local.cache import peers_cache
+from gitops_ctl.local.golang import Go, ask_go, build_program, ensure_go
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.recipes import Recipe
 from gitops_ctl.local.resources import free_memory, require_disk, require_memory
 
 _POLL_S = 0.5
-
-
-def peers_cache() -> Path:
-    """Where built components are kept."""
-    base = os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
-    return Path(base).absolute() / "gitops-ctl" / "peers"
 
 
 class Builder:
@@ -51,29 +46,24 @@ class Builder:
         Raises:
             GitopsError: Go, disk or memory is short (TOOL_MISSING, DISK_SHORT, MEMORY_SHORT), or a build failed.
         """
-        program = find_go()
-        if program is None:
-            return self._without_go(recipes)
-        go = await ask_go(program, folder=recipes[0].folder)
+        if built := self.find_built(recipes):
+            return built
+        go = await ask_go(await ensure_go(progress=self._progress), folder=recipes[0].folder)
         folders = {recipe: self._cache / f"{recipe.key()}-{go.version}" for recipe in recipes}
         if _missing(folders):
             self._require_resources(go, folders)
             await self._build_alone(go, folders)
         return _paths(folders)
 
-    def _without_go(self, recipes: tuple[Recipe, ...]) -> Mapping[str, Path]:
-        """What any version of Go has built before is as good."""
+    def find_built(self, recipes: tuple[Recipe, ...]) -> Mapping[str, Path]:
+        """The programs if all are in the cache, whichever version of Go built them; else empty."""
         paths: dict[str, Path] = {}
         for recipe in recipes:
             found = [
                 folder for folder in sorted(self._cache.glob(f"{recipe.key()}-*")) if not _missing({recipe: folder})
             ]
             if not found:
-                raise BlockedError(
-                    f"{recipe.name} has to be built and Go is not installed",
-                    code=ErrorCode.TOOL_MISSING,
-                    hint=INSTALL_HINT,
-                )
+                return {}
             paths |= _paths({recipe: found[-1]})
         return paths
 

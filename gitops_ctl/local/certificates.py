@@ -16,7 +16,7 @@ from typing import TypeVar
 import yaml
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec, rsa
+from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
 from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
@@ -135,6 +135,15 @@ def write_kubeconfig(path: Path, *, server: str, authority: Path, certificate: P
         "current-context": "local",
     }
     write_private(path, yaml.safe_dump(tree, sort_keys=False).encode())
+
+
+def write_ssh_key(path: Path) -> None:
+    """A new ed25519 key in the form of OpenSSH, and `NAME.pub` beside it."""
+    key = ed25519.Ed25519PrivateKey.generate()
+    public = key.public_key().public_bytes(serialization.Encoding.OpenSSH, serialization.PublicFormat.OpenSSH)
+    write_private(path.with_suffix(".pub"), public + b"\n")
+    encoding, form = serialization.Encoding.PEM, serialization.PrivateFormat.OpenSSH
+    write_private(path, key.private_bytes(encoding, form, serialization.NoEncryption()))
 
 
 def write_private(path: Path, data: bytes) -> None:

@@ -7,6 +7,7 @@ its service account: before that a namespace that was just created cannot run or
 
 import asyncio
 import ssl
+import sys
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
@@ -17,7 +18,7 @@ import yaml
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
-from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.local.binaries import Binaries
 from gitops_ctl.local.certificates import Authority, service_account_key, write_kubeconfig, write_private
 from gitops_ctl.local.kwok import Kwok, kwok_argv, node_named
@@ -38,7 +39,7 @@ class Options:
         audit: write each request to `logs/audit.log`, metadata only.
         durable: let etcd wait for the disk; without it a power failure may lose data, a kill does not.
         controllers: run controller-manager and scheduler; without them nothing is collected and no Pod is placed.
-        nodes: how many Nodes kwok plays; needs `kwok`.
+        nodes: how many Nodes are simulated: by `kwok` if it is given, else by our simulated kubelet.
         node_names: names of the first of them; the others are called `node-0` and so on.
         service_range: addresses of Services.
         event_ttl: how long Events are kept.
@@ -61,6 +62,7 @@ class ControlPlane:
     Attributes:
         folder: where data, certificates, kubeconfigs and logs are.
         url: address of the API server; set by `start`.
+        version: what the API server reports; set by `start`.
     """
 
     def __init__(
@@ -74,6 +76,7 @@ class ControlPlane:
     ) -> None:
         self.folder = SystemFolder(directory)
         self.url = ""
+        self.version = ""
         self._binaries = binaries
         self._options = options or Options()
         self._kwok = kwok
@@ -95,10 +98,11 @@ class ControlPlane:
         try:
             async with asyncio.timeout(self._options.start_timeout_s):
                 await self._start_store_and_server()
+                self.version = await self._read_version()
                 if self._options.controllers:
                     await self._start_controllers()
-                if self._kwok is not None and self._options.nodes:
-                    await self._start_nodes(self._kwok)
+                if self._options.nodes:
+                    await self._start_nodes()
         except TimeoutError:
             await self.stop()
             raise _failure(
@@ -147,14 +151,26 @@ class ControlPlane:
         if ended is not None:
             raise _failure(f"{ended.name} {ended.cause}: {ended.tail}", ended.log)
 
-    async def _start_nodes(self, kwok: Kwok) -> None:
+    async def _start_nodes(self) -> None:
         # Everything: it plays the kubelets of all nodes, and it is no part of what is under test here.
-        kubeconfig = self.kubeconfig_for("kwok", user="gitops-ctl:kwok", groups=("system:masters",))
-        argv = kwok_argv(kwok, kubeconfig=kubeconfig, config=self.folder.path / "kwok-stages.yaml")
-        await self._family.spawn(ProcessSpec("kwok", argv, self.folder.logs / "kwok.log"))
+        kubeconfig = self.kubeconfig_for("nodes", user="gitops-ctl:kwok", groups=("system:masters",))
+        if self._kwok is None:
+            name, module = "kubelet", "gitops_ctl.local.simulators.kubelet"
+            argv: tuple[str, ...] = (sys.executable, "-P", "-m", module, str(self.folder.path), self.url)
+        else:
+            name = "kwok"
+            argv = kwok_argv(self._kwok, kubeconfig=kubeconfig, config=self.folder.path / "kwok-stages.yaml")
+        await self._family.spawn(ProcessSpec(name, argv, self.folder.logs / f"{name}.log"))
         names = (*self._options.node_names, *(f"node-{number}" for number in range(self._options.nodes)))
         for name in names[: self._options.nodes]:
             await self._create("/api/v1/nodes", node_named(name))
+
+    async def _read_version(self) -> str:
+        import aiohttp  # noqa: PLC0415 - not needed to ask for the help text
+
+        context = client_context(self.folder, self.folder.admin_kubeconfig)
+        async with aiohttp.ClientSession() as session, session.get(f"{self.url}/version", ssl=context) as reply:
+            return text_at(await reply.json(), "gitVersion")
 
     async def _create(self, path: str, tree: JsonObject) -> None:
         """Create an object as the administrator; one that is there already is kept."""
@@ -217,6 +233,11 @@ class ControlPlane:
         if not self._options.durable:
             flags["unsafe-no-fsync"] = "true"
         self.folder.etcd.mkdir(exist_ok=True, mode=0o700)
+        if self._binaries.has_old_etcd:
+            del flags["listen-client-http-urls"]
+            flags["logger"] = "zap"
+            if not (self.folder.etcd / "member").exists():
+                self.folder.old_etcd_marker.touch()
         return self._spec("etcd", self._binaries.etcd, flags)
 
     def _apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:
@@ -249,6 +270,9 @@ class ControlPlane:
             "endpoint-reconciler-type": "none",
             "event-ttl": self._options.event_ttl,
         }
+        if self._binaries.has_old_etcd:
+            # Streaming lists wait for progress notifications that this etcd does not send.
+            flags["feature-gates"] = "WatchList=false"
         return self._spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._audit_flags())
 
     def _audit_flags(self) -> dict[str, object]:

@@ -29,8 +29,10 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.local.binaries import download_programs
 from gitops_ctl.local.build import Builder
 from gitops_ctl.local.certificates import Authority, write_private
+from gitops_ctl.local.conda import GITEA_PACKAGE
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.published import Published, published_folder
@@ -81,14 +83,21 @@ class Gitea:
 
     program: Path
     static: Path
+    is_downloaded: bool = False
 
 
-async def find_gitea(*, progress: Progress) -> Gitea:
-    """The program from the cache, built first when it is missing.
+async def find_gitea(*, progress: Progress, folder: "GiteaFolder | None" = None) -> Gitea:
+    """The program from conda-forge, else built from Go modules.
+
+    The built one is newer, so a database in `folder` that it has written stays with it.
 
     Raises:
-        GitopsError: as `Builder.programs` and `published_folder`.
+        GitopsError: as `download_programs`, `Builder.programs` and `published_folder`.
     """
+    must_build = folder is not None and folder.configuration.exists() and not folder.downloaded_marker.exists()
+    if not must_build and (downloaded := await download_programs((GITEA_PACKAGE,), progress=progress)):
+        # Its templates and assets are embedded.
+        return Gitea(downloaded["gitea"], GITEA_PACKAGE.directory, is_downloaded=True)
     programs = await Builder(progress=progress).programs((GITEA,))
     return Gitea(programs["gitea"], await published_folder(STATIC))
 
@@ -99,6 +108,7 @@ class GiteaFolder:
     def __init__(self, path: Path) -> None:
         self.path = path
         self.configuration = path / "app.ini"
+        self.downloaded_marker = path / "written-by-download"
         self.accounts = path / "accounts"
         self.keys = path / "keys"
         self.certs = path / "certs"
@@ -194,6 +204,10 @@ class GiteaServer:
         """
         for folder in (self.folder.path, self.folder.accounts, self.folder.keys, self.folder.certs, self.folder.hooks):
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
+        if self._gitea.is_downloaded:
+            self.folder.downloaded_marker.touch()
+        else:
+            self.folder.downloaded_marker.unlink(missing_ok=True)
         self.folder.make_keys()
         self.folder.write_hooks()
         try:

@@ -6,12 +6,15 @@ It manages only Nodes with its annotation, so a Node that stands for a device is
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.local.build import Builder
 from gitops_ctl.local.certificates import write_private
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.published import Published, published_files
 from gitops_ctl.local.recipes import KWOK
+
+MAX_NODES_WITHOUT_KWOK = 16
+"""Up to this many Nodes `simulators.kubelet` is enough, and kwok need not be compiled."""
 
 _ANNOTATION, _VALUE = "kwok.x-k8s.io/node", "fake"
 
@@ -57,6 +60,11 @@ def kwok_argv(kwok: Kwok, *, kubeconfig: Path, config: Path) -> tuple[str, ...]:
         "--node-lease-duration-seconds=40",
         "--cidr=10.244.0.0/16",
     )
+
+
+def is_simulated_node(node: JsonObject) -> bool:
+    """Whether kwok, or our simulated kubelet, manages this Node."""
+    return text_at(node, "metadata", "annotations", _ANNOTATION) == _VALUE
 
 
 def node_named(name: str) -> JsonObject:

@@ -11,10 +11,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.local.build import peers_cache
-from gitops_ctl.local.golang import INSTALL_HINT, find_go, go_output
+from gitops_ctl.local.cache import peers_cache
+from gitops_ctl.local.golang import ensure_go, go_output
+from gitops_ctl.local.progress import stderr_progress
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,7 +35,7 @@ async def published_files(published: Published) -> Mapping[str, Path]:
     """Path inside the module to the file on this machine, in the order of the paths.
 
     Raises:
-        GitopsError: Go is missing (TOOL_MISSING), or the module cannot be fetched.
+        GitopsError: Go or the module cannot be fetched.
     """
     target = await published_folder(published)
     files = await asyncio.to_thread(lambda: sorted(target.rglob("*.yaml")))
@@ -47,7 +46,7 @@ async def published_folder(published: Published) -> Path:
     """The folder with all of them, whatever they are.
 
     Raises:
-        GitopsError: Go is missing (TOOL_MISSING), or the module cannot be fetched.
+        GitopsError: Go or the module cannot be fetched.
     """
     target = peers_cache() / f"manifests-{published.folder.name}-{published.version}-{published.selection}"
     if not await asyncio.to_thread(target.is_dir):
@@ -57,13 +56,7 @@ async def published_folder(published: Published) -> Path:
 
 
 async def _module_root(published: Published) -> Path:
-    go = find_go()
-    if go is None:
-        raise BlockedError(
-            f"the manifests of {published.module} come from its Go module and Go is not installed",
-            code=ErrorCode.TOOL_MISSING,
-            hint=INSTALL_HINT,
-        )
+    go = await ensure_go(progress=stderr_progress())
     await go_output(go, "mod", "download", published.module, folder=published.folder)
     root = await go_output(go, "list", "-m", "-f", "{{.Dir}}", published.module, folder=published.folder)
     return Path(root.strip())

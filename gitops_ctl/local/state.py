@@ -65,6 +65,7 @@ class SystemFolder:
         self.path = path
         self.certs = path / "certs"
         self.etcd = path / "etcd"
+        self.old_etcd_marker = self.etcd / "written-by-3.4"
         self.forge = path / "gitea"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"

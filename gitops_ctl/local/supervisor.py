@@ -25,7 +25,6 @@ from gitops_ctl.local.binaries import Binaries
 from gitops_ctl.local.controlplane import ControlPlane, Options
 from gitops_ctl.local.gitea import Gitea, GiteaServer
 from gitops_ctl.local.kwok import Kwok
-from gitops_ctl.local.recipes import KUBERNETES
 from gitops_ctl.local.state import SystemFolder, SystemState
 from gitops_ctl.local.supervise import Exit, log_tail
 
@@ -62,11 +61,12 @@ class Job:
     def from_json(text: str) -> "Job":
         tree = json.loads(text)
         paths = tree["binaries"]
-        binaries = paths and Binaries(**{name: Path(path) for name, path in paths.items()})
+        has_old_etcd = paths and paths.pop("has_old_etcd")
+        binaries = paths and Binaries(**{name: Path(path) for name, path in paths.items()}, has_old_etcd=has_old_etcd)
         played = tree["kwok"]
         kwok = played and Kwok(Path(played["program"]), tuple(map(Path, played["stages"])))
         named = tree["forge"]
-        forge = named and Gitea(Path(named["program"]), Path(named["static"]))
+        forge = named and Gitea(Path(named["program"]), Path(named["static"]), named["is_downloaded"])
         # JSON has lists where Python has tuples.
         given: dict[str, Any] = {
             name: tuple(value) if isinstance(value, list) else value for name, value in tree["options"].items()
@@ -288,7 +288,7 @@ def _state(job: Job, plane: ControlPlane) -> SystemState:
         kind="processes",
         url=plane.url,
         kubeconfig=str(plane.folder.admin_kubeconfig),
-        version=KUBERNETES.version,
+        version=plane.version,
         supervisor=os.getpid(),
         pids=dict(plane.pids),
         audit_log=str(plane.folder.logs / "audit.log") if job.options.audit else "",

@@ -1,12 +1,10 @@
 """Stand-ins for a hall of IOS-XE switches: gNOI and an image server in one process, NETCONF behind one sshd (devices.md, sections 11, 15 and 16).
 
-    switches/
-      certs/        the authority of the hall, its server certificate, and that of the caller
-      NAME.json     what a switch is now, shared by its two sides
-      images/       what the https server serves
-      ssh/          host key, the caller's key, and the configuration of sshd
-
-The stand-ins are development tools beside the package: a checkout has them, an installed package does not.
+switches/
+certs/        the authority of the hall, its server certificate, and that of the caller
+NAME.json     what a switch is now, shared by its two sides
+images/       what the https server serves
+ssh/          host key, the caller's key, and the configuration of sshd
 """
 
 import asyncio
@@ -22,13 +20,10 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from cryptography.hazmat.primitives.asymmetric import ed25519
-from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
-
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, TerminalError
-from gitops_ctl.local.certificates import Authority, write_private
+from gitops_ctl.local.certificates import Authority, write_private, write_ssh_key
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.supervise import Family, ProcessSpec
 
@@ -78,11 +73,10 @@ class Switches:
         images: name of a file to where it is; set by `start`.
     """
 
-    def __init__(self, folder: Path, *, checkout: Path, clock: Clock) -> None:
+    def __init__(self, folder: Path, *, clock: Clock) -> None:
         self.ports: Mapping[str, Ports] = {}
         self.images: Mapping[str, Served] = {}
         self._folder = folder
-        self._checkout = checkout
         self._clock = clock
         self._authority = Authority(folder / "certs", "hall", clock=clock)
         self._family = Family()
@@ -164,9 +158,7 @@ class Switches:
         file = self._folder / "hall.json"
         write_private(file, json.dumps(tree).encode())
         argv = (sys.executable, "-P", "-m", "gitops_ctl.local.simulators.hall", str(file))
-        return ProcessSpec(
-            "switches", argv, self._folder / "logs/switches.log", environment={"PYTHONPATH": str(self._checkout)}
-        )
+        return ProcessSpec("switches", argv, self._folder / "logs/switches.log")
 
     def _sshd(self, pairs: Mapping[str, Ports]) -> ProcessSpec:
         program = shutil.which("sshd", path=f"{os.environ.get('PATH', '')}:/usr/sbin:/sbin")
@@ -177,7 +169,7 @@ class Switches:
             Path("/run/sshd").mkdir(mode=0o755, exist_ok=True)
         folder = self._folder / "ssh"
         for name in ("host", "user"):
-            _make_key(folder / name)
+            write_ssh_key(folder / name)
         authorized = folder / "authorized_keys"
         write_private(authorized, f"{self._public('user')}\n".encode())
         config = folder / "sshd_config"
@@ -189,9 +181,7 @@ class Switches:
     def _subsystems(self, pairs: Mapping[str, Ports]) -> bytes:
         """A port for each switch, which decides on whose file the program works."""
         listen = "".join(f"ListenAddress {LOOPBACK}:{ports.netconf}\n" for ports in pairs.values())
-        run = (
-            f"/usr/bin/env PYTHONPATH={self._checkout} {sys.executable} -P -m gitops_ctl.local.simulators.iosxe.netconf"
-        )
+        run = f"{sys.executable} -P -m gitops_ctl.local.simulators.iosxe.netconf"
         blocks = "".join(
             f"Match LocalPort {ports.netconf}\n  ForceCommand {run} {self._folder / name}.json\n"
             for name, ports in pairs.items()
@@ -217,14 +207,6 @@ class Switches:
         finally:
             ending.cancel()
             await asyncio.gather(ending, return_exceptions=True)
-
-
-def _make_key(path: Path) -> None:
-    """An ed25519 key in the form of OpenSSH, and `NAME.pub` beside it."""
-    key = ed25519.Ed25519PrivateKey.generate()
-    write_private(path, key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
-    public = key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH)
-    write_private(path.with_suffix(".pub"), public + b"\n")
 
 
 def _answers(port: int) -> bool:

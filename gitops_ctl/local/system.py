@@ -1,7 +1,7 @@
 """Brings a local system up and takes it down, whatever it is made of.
 
 The first that works is taken: a kubeconfig that was named; the programs in `KUBEBUILDER_ASSETS`; a `kind` cluster when a container
-engine answers; else programs that are built from Go modules.  A system that is up already is given back if it has all that is asked for.
+engine answers; else programs from conda-forge, or built from Go modules.  A system that is up already is given back if it has all that is asked for.
 """
 
 import enum
@@ -18,9 +18,9 @@ from gitops_ctl.core.errors import BlockedError, GitopsError, Refused, TerminalE
 from gitops_ctl.core.turns import turn_at
 from gitops_ctl.local.binaries import find_binaries, from_assets
 from gitops_ctl.local.controlplane import Options
-from gitops_ctl.local.gitea import find_gitea
+from gitops_ctl.local.gitea import GiteaFolder, find_gitea
 from gitops_ctl.local.kind import cluster_name, create_cluster, delete_cluster, engine_name, find_kind, how_to_revive
-from gitops_ctl.local.kwok import find_kwok
+from gitops_ctl.local.kwok import MAX_NODES_WITHOUT_KWOK, find_kwok
 from gitops_ctl.local.progress import Progress
 from gitops_ctl.local.state import SystemFolder, SystemState
 from gitops_ctl.local.supervisor import Job, start_supervisor, stop_supervisor, supervise
@@ -142,10 +142,14 @@ async def run_in_foreground(request: Request, *, progress: Progress, clock: Cloc
 
 
 async def job_for(request: Request, *, progress: Progress) -> Job:
-    """The work of a supervisor, with its programs found or built."""
-    binaries = await find_binaries(progress=progress)
-    kwok = await find_kwok(progress=progress) if request.options.nodes else None
-    forge = await find_gitea(progress=progress) if request.forge else None
+    """The work of a supervisor, with its programs found, downloaded or built."""
+    binaries = await find_binaries(progress=progress, folder=SystemFolder(request.directory))
+    kwok = await find_kwok(progress=progress) if request.options.nodes > MAX_NODES_WITHOUT_KWOK else None
+    forge = (
+        await find_gitea(progress=progress, folder=GiteaFolder(SystemFolder(request.directory).forge))
+        if request.forge
+        else None
+    )
     directory, owner = request.directory.absolute(), request.owner
     return Job(directory, binaries, request.options, owner=owner, kwok=kwok, manager=request.manager, forge=forge)
 

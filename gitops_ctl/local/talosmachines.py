@@ -1,11 +1,9 @@
 """Stand-ins for the machines of a Talos cluster, each a process of its own (cni-switch.md, section 16.1).
 
-    talos/
-      certs/        the authority of the machines, and a certificate for each of them and for the cluster worker
-      NAME.json     what a machine keeps: who it is, and its saved configuration
-      logs/
-
-The stand-in is a development tool beside the package: a checkout has it, an installed package does not.
+talos/
+certs/        the authority of the machines, and a certificate for each of them and for the cluster worker
+NAME.json     what a machine keeps: who it is, and its saved configuration
+logs/
 """
 
 import asyncio
@@ -22,13 +20,12 @@ import yaml
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TerminalError
+from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.local.certificates import Authority, write_private
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
 from gitops_ctl.local.supervise import Family, ProcessSpec
 
 VERSION: Final = "v1.14.0"
-_PROGRAM: Final = Path("gitops_ctl/local/simulators/talos/__main__.py")
 _ADMINISTRATOR: Final = "os:admin"
 _START_S: Final = 60.0
 _POLL_S: Final = 0.1
@@ -45,23 +42,6 @@ class Machine:
     config: bytes
 
 
-def find_checkout(start: Path | None = None) -> Path:
-    """The folder that the stand-in runs from.
-
-    Raises:
-        BlockedError: this is an installed package, which has none (TOOL_MISSING).
-    """
-    folder = start or Path(__file__).resolve().parents[2]
-    if not (folder / _PROGRAM).exists():
-        raise BlockedError(
-            "the stand-in for Talos machines is not part of an installed package",
-            code=ErrorCode.TOOL_MISSING,
-            subject=str(folder / _PROGRAM),
-            hint="run it in a checkout of gitops-ctl, after `make` there",
-        )
-    return folder
-
-
 class TalosMachines:
     """The machines of one cluster; they die with this process.
 
@@ -69,10 +49,9 @@ class TalosMachines:
         addresses: name to `host:port` of the Talos API; set by `start`.
     """
 
-    def __init__(self, folder: Path, *, checkout: Path, clock: Clock) -> None:
+    def __init__(self, folder: Path, *, clock: Clock) -> None:
         self.addresses: Mapping[str, str] = {}
         self._folder = folder
-        self._checkout = checkout
         self._clock = clock
         self._authority = Authority(folder / "certs", "talos", clock=clock)
         self._family = Family()
@@ -92,12 +71,11 @@ class TalosMachines:
         Raises:
             TerminalError: one ended or did not answer in time (LOCAL_SYSTEM); nothing is left running.
         """
-        ports = pick_ports(2 * len(machines))
-        listen = {machine.name: f"{LOOPBACK}:{ports[2 * number]}" for number, machine in enumerate(machines)}
+        ports = pick_ports(len(machines))
+        listen = {machine.name: f"{LOOPBACK}:{ports[number]}" for number, machine in enumerate(machines)}
         try:
-            for number, machine in enumerate(machines):
-                admin = f"{LOOPBACK}:{ports[2 * number + 1]}"
-                await self._family.spawn(self._process(machine, listen[machine.name], admin, kubeconfig))
+            for machine in machines:
+                await self._family.spawn(self._process(machine, listen[machine.name], kubeconfig))
             await self._until_all_answer(listen)
         except BaseException:
             await self.stop()
@@ -116,7 +94,7 @@ class TalosMachines:
         tree = {"context": "lab", "contexts": {"lab": {"endpoints": sorted(self.addresses.values()), **context}}}
         return yaml.safe_dump(tree).encode()
 
-    def _process(self, machine: Machine, listen: str, admin: str, kubeconfig: Path | None) -> ProcessSpec:
+    def _process(self, machine: Machine, listen: str, kubeconfig: Path | None) -> ProcessSpec:
         state = {"nodename": machine.name, "type": machine.role, "version": VERSION}
         path = self._folder / f"{machine.name}.json"
         write_private(path, json.dumps({**state, "persistent": b64encode(machine.config).decode()}).encode())
@@ -124,7 +102,6 @@ class TalosMachines:
         options = {
             "state": path,
             "listen": listen,
-            "admin": admin,
             "ca": self._authority.certificate_path,
             "certificate": certificate,
             "key": key,
@@ -134,11 +111,11 @@ class TalosMachines:
             sys.executable,
             "-P",
             "-m",
-            "gitops_ctl.local.simulators.talos",
+            "gitops_ctl.local.simulators.talos.server",
             *(f"--{name}={value}" for name, value in options.items()),
         )
         log = self._folder / "logs" / f"{machine.name}.log"
-        return ProcessSpec(machine.name, argv, log, environment={"PYTHONPATH": str(self._checkout)})
+        return ProcessSpec(machine.name, argv, log)
 
     async def _until_all_answer(self, listen: Mapping[str, str]) -> None:
         answering = asyncio.create_task(self._answer(listen))

@@ -1,6 +1,7 @@
-"""People with signing keys and a checkout, made by the real tools: what the demo commits and pushes with.
+"""People with signing keys and a checkout: what the demo commits and pushes with.
 
-Every person gets an SSH key of the moment; commits are signed by git itself.  No configuration of the user is read or changed.
+Every person gets an SSH key of the moment; commits are signed in this process, as `git commit -S` would with ssh-keygen,
+which therefore need not be installed.  No configuration of the user is read or changed.
 """
 
 import shutil
@@ -12,7 +13,9 @@ from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.local.certificates import write_ssh_key
 from gitops_ctl.local.gitserver import Login, git_binary, git_environment
+from gitops_ctl.trust.signing import load_signer
 
 
 @dataclass(frozen=True, slots=True)
@@ -57,19 +60,10 @@ class Workshop:
         return self.folder / "checkout"
 
     def person(self, name: str) -> Person:
-        """The person of that name; gets a key when seen for the first time.
-
-        Raises:
-            TerminalError: ssh-keygen is missing (TOOL_MISSING).
-        """
+        """The person of that name; gets a key when seen for the first time."""
         if name not in self._people:
             key = self.folder / "keys" / name
-            key.parent.mkdir(parents=True, exist_ok=True)
-            keygen = shutil.which("ssh-keygen")
-            if keygen is None:
-                hint = "apt-get install openssh-client, or dnf install openssh"
-                raise TerminalError("ssh-keygen is not installed", code=ErrorCode.TOOL_MISSING, hint=hint)
-            self._run([keygen, "-q", "-t", "ed25519", "-N", "", "-C", name, "-f", str(key)])
+            write_ssh_key(key)
             self._people[name] = Person(name, key)
         return self._people[name]
 
@@ -82,8 +76,19 @@ class Workshop:
     def commit(self, message: str, *, author: str, paths: Sequence[str] = (".",)) -> str:
         """Commit what changed below `paths`, signed by `author`; gives the commit id."""
         self.git("add", "--all", "--", *paths)
-        self.git("commit", "--quiet", "-S", "-m", message, author=author)
-        return self.git("rev-parse", "HEAD").strip()
+        return self.run_signed("commit", "--quiet", "-m", message, author=author)
+
+    def run_signed(self, *arguments: str, author: str) -> str:
+        """Run a git command that makes one commit, and replace that commit by a signed one; gives its id."""
+        self.git(*arguments, author=author)
+        payload = self.git("cat-file", "commit", "HEAD")
+        signer = load_signer({"identity": self.person(author).key.read_bytes()})
+        signature = signer.sign(payload.encode()).decode().rstrip("\n").replace("\n", "\n ")
+        signed = self.checkout / ".git" / "SIGNED_COMMIT"
+        signed.write_text(payload.replace("\n\n", f"\ngpgsig {signature}\n\n", 1), encoding="utf-8")
+        commit = self.git("hash-object", "-t", "commit", "-w", str(signed)).strip()
+        self.git("update-ref", "HEAD", commit)
+        return commit
 
     def push(self, *, force: bool = False) -> None:
         """Push `main`; `force` is what somebody does who takes a refused commit back."""

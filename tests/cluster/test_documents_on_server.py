@@ -74,8 +74,8 @@ async def test_S16_a_member_without_a_value_gives_the_same_object_both_times(kub
     assert "binaryData" not in second
 
 
-def test_the_committed_schemas_are_those_of_this_server(control_plane):
-    server = Server(str(control_plane.kubectl), str(control_plane.kubeconfig))
+def test_the_committed_schemas_are_those_of_this_server(newest_control_plane):
+    server = Server(str(newest_control_plane.kubectl), str(newest_control_plane.kubeconfig))
     fresh = generate(server)
     committed = json.loads(gzip.decompress(Path(TARGET).read_bytes()))
     assert fresh["version"] == builtin_kinds().version

@@ -49,7 +49,7 @@ def test_an_anonymous_request_is_refused(control_plane: ControlPlaneHandle) -> N
 def test_a_certificate_of_the_api_does_not_open_the_store(
     control_plane: ControlPlaneHandle, place: int, protocol: str, sent: bytes, answer: bytes
 ) -> None:
-    port = control_plane.folder.ports()[place]
+    port = control_plane.folder.ports()[0 if control_plane.binaries.has_old_etcd else place]
     context = ssl.create_default_context(cafile=str(control_plane.folder.certs / "etcd-ca.crt"))
     context.set_alpn_protocols([protocol])
     certs = control_plane.folder.certs

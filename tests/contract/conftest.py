@@ -16,10 +16,10 @@ from tests.doubles.apiserver import FakeApiServer
 AGENT = {"User-Agent": "contract/1"}
 
 
-@pytest.fixture(params=["fake", pytest.param("real", marks=pytest.mark.cluster)])
+@pytest.fixture(params=["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("newest")])])
 def real_server(request: pytest.FixtureRequest) -> Any:
-    """The handle of the real control plane, None for the double."""
-    return request.getfixturevalue("control_plane") if request.param == "real" else None
+    """The handle of the Kubernetes release that the double imitates, None for the double."""
+    return request.getfixturevalue("newest_control_plane") if request.param == "real" else None
 
 
 @pytest.fixture

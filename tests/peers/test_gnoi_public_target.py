@@ -17,13 +17,13 @@ from gitops_ctl.device.gnoi import gnoi_session
 from gitops_ctl.device.gnoianswers import GnoiUnsupported
 from gitops_ctl.device.outcome import Accepted, Refused, Unknown
 from gitops_ctl.local.simulators.gnoi.package import write_package
-from gitops_ctl.local.simulators.gnoi.public_target import PublicTarget
 from gitops_ctl.netpb.gnoi.system import system_pb2, system_pb2_grpc
 from gitops_ctl.netpb.gnoi.types import types_pb2
 from tests.support.gnoi_fixtures import pki
 from tests.support.gnoi_images import FileContent, order_of, terms
 from tests.support.gnoi_peer import NEW, Switch, a_switch
 from tests.support.gnoi_pki import GnoiPki
+from tools.peers.gnoi.public_target import PublicTarget
 
 pytestmark = pytest.mark.peers
 
@@ -40,8 +40,8 @@ async def target(tmp_path: Path, pki: GnoiPki) -> AsyncIterator[Switch]:
 
 
 def public(target: Switch) -> PublicTarget:
-    assert target.side.public is not None
-    return target.side.public
+    assert isinstance(target.side.system, PublicTarget)
+    return target.side.system
 
 
 async def reboot(target: Switch, *, delay: int = 0, method: int = system_pb2.COLD, component: str = "") -> str:

@@ -3,7 +3,6 @@
 import hashlib
 import ssl
 import urllib.request
-from pathlib import Path
 
 import pytest
 
@@ -22,7 +21,7 @@ OLD = "17.18.02.0.4112.1766116039"
 
 
 async def test_each_switch_answers_on_both_sides_and_the_image_is_what_its_digest_says(tmp_path):
-    switches = Switches(tmp_path / "switches", checkout=Path(__file__).parents[2], clock=SystemClock())
+    switches = Switches(tmp_path / "switches", clock=SystemClock())
     hall = [Switch("access-a1", "FOC24010A01"), Switch("access-b1", "FOC24010B01", failing=("17.18.03",))]
     await switches.start(hall, [Image("cat9k.bin", "17.18.03.0.5496.1776157760", 100_000)])
     try:

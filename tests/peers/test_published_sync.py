@@ -4,6 +4,7 @@ One definition of Kueue has 1.4 MB.  In scope: published kinds as they are.  Out
 (test_published_manifests.py).
 """
 
+import asyncio
 from collections.abc import AsyncIterator, Iterable
 from pathlib import Path
 from typing import Any
@@ -29,7 +30,8 @@ ROLES = "/apis/rbac.authorization.k8s.io/v1/clusterroles"
 async def published(site: Bench, tmp_path: Path) -> AsyncIterator[dict[str, str]]:
     """File name in the repository to content; what they define is removed in the end."""
     folder = tmp_path / "published"
-    files = {f"{file.parent.name}/{file.name}": file.read_text() for file in published_manifests(folder)}
+    copied = await asyncio.to_thread(published_manifests, folder)
+    files = {f"{file.parent.name}/{file.name}": file.read_text() for file in copied}
     report = check_repository(CheckRequest(folder), cache=CheckCache(folder, folder=tmp_path / "checks"))
     assert report.problems == ()
     await _without_definitions(site, files.values())

@@ -13,7 +13,7 @@ import re
 import secrets
 import ssl
 import sys
-from collections.abc import AsyncIterator, Iterator, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from functools import cached_property
@@ -23,7 +23,7 @@ from typing import Any, Protocol
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.local.binaries import Binaries, find_binaries
+from gitops_ctl.local.binaries import Binaries, build_binaries, find_binaries
 from gitops_ctl.local.controlplane import Options, client_context, issue_kubeconfig
 from gitops_ctl.local.progress import LineProgress
 from gitops_ctl.local.state import SystemFolder, SystemState
@@ -146,14 +146,22 @@ def control_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> C
     """The control plane of this run; started by whoever needs it first."""
     base = tmp_path_factory.getbasetemp()
     shared = base if worker_id == "master" else base.parent
-    return asyncio.run(_shared_control_plane(shared / "control-plane"))
+    return asyncio.run(_shared_control_plane(shared / "control-plane", find_binaries))
 
 
-async def _shared_control_plane(directory: Path) -> ControlPlaneHandle:
+@pytest.fixture(scope="session")
+def newest_control_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> ControlPlaneHandle:
+    """The newest supported Kubernetes, which has to be compiled: only for tests that depend on its version."""
+    base = tmp_path_factory.getbasetemp()
+    shared = base if worker_id == "master" else base.parent
+    return asyncio.run(_shared_control_plane(shared / "newest-control-plane", build_binaries))
+
+
+async def _shared_control_plane(directory: Path, find: Callable[..., Awaitable[Binaries]]) -> ControlPlaneHandle:
     folder = SystemFolder(directory)
     with directory.with_suffix(".lock").open("ab") as lock:
         await asyncio.to_thread(fcntl.flock, lock, fcntl.LOCK_EX)
-        binaries = await find_binaries(progress=LineProgress(sys.__stderr__ or sys.stderr))
+        binaries = await find(progress=LineProgress(sys.__stderr__ or sys.stderr))
         state = folder.state()
         if state is None:
             job = Job(directory, binaries, OPTIONS, owner=int(os.environ[_RUNNER]))

@@ -24,6 +24,7 @@ from gitops_ctl.local.simulators.gnoi.peer import GnoiSide
 from gitops_ctl.local.simulators.gnoi.switch import prepared
 from gitops_ctl.local.simulators.iosxe.state import DeviceFile, new_device
 from tests.support.gnoi_pki import GnoiPki
+from tools.peers.gnoi.public_target import PublicTarget
 
 ROOT = Path(__file__).parents[2]
 LOGIN = Login("network-author", "hunter-2-and-more")
@@ -83,7 +84,7 @@ async def a_switch(
     """A switch that runs OLD; `settings` are those of gitops_ctl/local/simulators/gnoi/switch.py.  `pki` None: plain text, and nobody logs in.
 
     Args:
-        public: it is the target of gitops_ctl/local/simulators/gnoi/public_target.py.
+        public: it is the target of tools/peers/gnoi/public_target.py.
     """
     path = folder / "switch.json"
     file = DeviceFile(path)
@@ -96,7 +97,9 @@ async def a_switch(
     else:
         shown, tls, login = pki.shown(), material or pki.material(), LOGIN
     wanted = None if login is None else (login.username, login.password)
-    async with GnoiSide(path, shown=shown, host="127.0.0.1", port=port, login=wanted, public=public) as side:
+    async with GnoiSide(
+        path, shown=shown, host="127.0.0.1", port=port, login=wanted, system=PublicTarget if public else None
+    ) as side:
         yield Switch(side, GnoiTarget("127.0.0.1", port, tls=tls, login=login))
         assert side.file.read()["gnoi"]["violations"] == [], "a changing call was sent twice"
 
@@ -188,7 +191,7 @@ def start_switch(
     arguments = [
         sys.executable,
         "-m",
-        "gitops_ctl.local.simulators.gnoi",
+        "tools.peers.gnoi",
         f"--state={state_file}",
         f"--listen=127.0.0.1:{port}",
     ]

@@ -1,9 +1,13 @@
 """Manifests that nobody here wrote: published with Kueue and Node Feature Discovery, taken from their Go modules."""
 
+import asyncio
 import json
 import shutil
 import subprocess
 from pathlib import Path
+
+from gitops_ctl.local.golang import ensure_go
+from gitops_ctl.local.progress import stderr_progress
 
 KUEUE = "sigs.k8s.io/kueue@v0.17.0"
 NFD = "sigs.k8s.io/node-feature-discovery@v0.19.0"
@@ -15,8 +19,9 @@ NFD_RBAC = "deployment/base/rbac"
 
 def module_folder(module: str) -> Path:
     """Where the sources of a Go module lie, fetched first when they are not in the module cache."""
+    go = asyncio.run(ensure_go(progress=stderr_progress()))
     # Outside of any module, so that nobody's go.mod is looked at.
-    done = subprocess.run(["go", "mod", "download", "-json", module], check=True, capture_output=True, cwd="/")
+    done = subprocess.run([go, "mod", "download", "-json", module], check=True, capture_output=True, cwd="/")
     return Path(json.loads(done.stdout)["Dir"])
 
 

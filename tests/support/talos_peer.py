@@ -15,10 +15,10 @@ from types import TracebackType
 from typing import Any
 
 from gitops_ctl.local.ports import pick_ports
-from gitops_ctl.local.simulators.talos.__main__ import main
 from tests.support.forks import Forked
 from tests.support.processes import until
 from tests.support.talos_pki import TalosPki
+from tools.peers.talos.__main__ import main
 
 ROOT = Path(__file__).parents[2]
 

@@ -27,14 +27,14 @@ from xdist.scheduler import LoadFileScheduling
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.turns import turn_at
-from gitops_ctl.local.binaries import find_binaries
-from gitops_ctl.local.build import peers_cache
+from gitops_ctl.local.binaries import build_binaries, find_binaries
+from gitops_ctl.local.build import Builder
 from gitops_ctl.local.gitea import find_gitea
 from gitops_ctl.local.kueue import find_kueue
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.nfd import find_nfd
-from gitops_ctl.local.progress import LineProgress
-from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUBERNETES, KUEUE, KWOK, NFD
+from gitops_ctl.local.progress import LineProgress, stderr_progress
+from gitops_ctl.local.recipes import CONTROL_PLANE, KUBERNETES, KUEUE, KWOK, NFD
 from gitops_ctl.local.state import SystemFolder
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
@@ -81,7 +81,7 @@ _BY_TURN = "turns_stay_together"
 
 @dataclass(frozen=True, slots=True)
 class Component:
-    """Something that is built: which tests wait for it, and what finds or builds it."""
+    """Something that is downloaded or built: which tests wait for it, and what finds or builds it."""
 
     name: str
     needed_by: Callable[[pytest.Item], bool]
@@ -107,11 +107,12 @@ def uses(prefix: str) -> Callable[[pytest.Item], bool]:
 # In the order in which `python -m tools.peers` builds them.
 COMPONENTS = (
     Component("control plane", needs_components, find_binaries),
-    Component("kwok", uses("kwok"), find_kwok),
     Component("forge", uses("gitea"), find_gitea),
+    Component("kwok", uses("kwok"), find_kwok),
     Component("nfd", uses("nfd"), find_nfd),
     Component("kueue", uses("kueue"), find_kueue),
     Component("manager of kueue", uses("kueue_manager"), find_kueue_manager),
+    Component("newest Kubernetes", uses("newest"), build_binaries),
 )
 
 
@@ -164,15 +165,8 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> LoadFileSche
 
 @cache
 def are_built() -> bool:
-    """Whether every component is in the cache, made by whichever Go."""
-    recipes = (*CONTROL_PLANE, KWOK, GITEA, NFD, KUEUE, KUEUE_MANAGER)
-    return all(
-        any(
-            all((folder / program).is_file() for program in recipe.programs)
-            for folder in peers_cache().glob(f"{recipe.key()}-*")
-        )
-        for recipe in recipes
-    )
+    """Whether every component that has to be compiled is in the cache."""
+    return bool(Builder(progress=stderr_progress()).find_built((*CONTROL_PLANE, KWOK, NFD, KUEUE, KUEUE_MANAGER)))
 
 
 @pytest.hookimpl(optionalhook=True)

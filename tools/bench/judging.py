@@ -19,7 +19,7 @@ import pygit2
 
 from gitops_ctl.api.names import API_VERSION, POLICY_PATH
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.local.build import peers_cache
+from gitops_ctl.local.cache import peers_cache
 from tools.bench.documents import config_map
 from tools.bench.figures import Figure, Report, Target
 from tools.bench.signed import EMAIL, SshKey

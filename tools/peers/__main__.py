@@ -1,4 +1,4 @@
-"""`python -m tools.peers`: build everything that tests need into the user's cache and say what is there.
+"""`python -m tools.peers`: download or build everything that tests need into the user's cache and say what is there.
 
 `python -m tools.peers --beside COMMAND ...` runs the command at once and builds beside it, quietly: whoever needs a component waits for
 it and shows what is being built.  The exit code is the command's; an interrupt ends the command too (130).
@@ -10,27 +10,31 @@ import time
 
 from gitops_ctl.cli.output import report_error
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.local.binaries import from_assets
-from gitops_ctl.local.build import Builder, peers_cache
+from gitops_ctl.local.binaries import PROGRAMS, find_binaries
+from gitops_ctl.local.build import Builder
+from gitops_ctl.local.cache import peers_cache
+from gitops_ctl.local.gitea import find_gitea
 from gitops_ctl.local.kueue import KUEUE_CRDS
 from gitops_ctl.local.kwok import STAGES
 from gitops_ctl.local.nfd import NFD_CRDS
 from gitops_ctl.local.progress import Progress, progress_for
 from gitops_ctl.local.published import published_files
-from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
+from gitops_ctl.local.recipes import CONTROL_PLANE, KUEUE, KWOK, NFD
 from gitops_ctl.local.supervise import tied_argv
 from tools.peers.beside import beside
 from tools.peers.descriptions import GITHUB, described
 from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS
 
 # What the most tests wait for comes first; tests/support/whole_run.py orders the tests in the same way.
-_AFTER_CONTROL_PLANE = ((KWOK,), (GITEA,), (NFD,), (KUEUE,), (KUEUE_MANAGER,))
+_COMPILED = ((KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLANE)
 
 
 async def build_all(progress: Progress) -> int:
     """Have every component; returns how many programs and published files there are."""
-    programs = 0
-    for group in _AFTER_CONTROL_PLANE if from_assets() else (CONTROL_PLANE, *_AFTER_CONTROL_PLANE):
+    await find_binaries(progress=progress)
+    await find_gitea(progress=progress)
+    programs = len(PROGRAMS) + 1
+    for group in _COMPILED:
         programs += len(await Builder(progress=progress).programs(group))
     files = 0
     for published in (KUEUE_CRDS, KUEUE_WEBHOOKS, NFD_CRDS, STAGES):

@@ -47,7 +47,7 @@ def demo(context: click.Context, *, keep: bool) -> None:
 def cni(*, keep: bool, separate: bool) -> None:
     """Switch a cluster of Talos machines from kube-proxy to Cilium and back, with a pull request for the values.
 
-    Kubernetes and Gitea are real; nodes are simulated, and machines are played by stand-ins, so it needs a checkout.
+    Kubernetes and Gitea are real; nodes are simulated, and machines are played by stand-ins.
     """
     asyncio.run(play("demo cni", partial(cni_world, separate=separate), SwitchStory, keep=keep, say=_tell))
 
@@ -68,7 +68,7 @@ def topology(*, keep: bool) -> None:
 def rollout(*, keep: bool, small: bool) -> None:
     """Upgrade twelve switches by signed commits, canaries first; then one that fails stops another rollout.
 
-    Kubernetes, Gitea, manager and device workers are real; switches are played by stand-ins, so it needs a checkout.
+    Kubernetes, Gitea, manager and device workers are real; switches are played by stand-ins behind sshd.
     """
     asyncio.run(play("demo rollout", partial(rollout_world, small=small), RolloutStory, keep=keep, say=_tell))
 

@@ -125,7 +125,7 @@ class ForgeWorld(World):
         self.show(f"$ git fetch origin {branch} && git merge --no-ff -S FETCH_HEAD && git push")
         self.workshop.git("fetch", "--quiet", "origin", branch)
         message = f"Merge pull request #{number}: {purpose}"
-        self.workshop.git("merge", "--quiet", "--no-ff", "-S", "-m", message, "FETCH_HEAD", author=author)
+        self.workshop.run_signed("merge", "--quiet", "--no-ff", "-m", message, "FETCH_HEAD", author=author)
         await self.push()
         await self.until_applied(f"{self.head()[:12]} is accepted and applied")
         await self.until(f"pull request #{number} is open no longer", partial(self._is_closed, proposal))

@@ -1,4 +1,4 @@
-"""`python -m tools.peers.hall FILE`: a hall of switches for the demo, their gNOI sides and an https server with images, in one process.
+"""`python -m gitops_ctl.local.simulators.hall FILE`: a hall of switches for the demo, their gNOI sides and an https server with images, in one process.
 
 FILE is JSON: {"folder", "certificate", "key", "clients", "switches": [{"name", "serial", "port", "failing": [VERSION]}],
 "images": [{"name", "version", "bytes"}], "imagePort"}.  Certificates are files.  When everything answers, `FILE.ready` says

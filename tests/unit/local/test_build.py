@@ -15,7 +15,7 @@ import pytest
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
-from gitops_ctl.local import build
+from gitops_ctl.local import build, golang
 from gitops_ctl.local.build import Builder
 from gitops_ctl.local.recipes import CONTROL_PLANE, ETCD, KUBERNETES, KUEUE, KWOK, NFD
 from tests.support.fake_go import FakeGo
@@ -47,7 +47,8 @@ def go(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeGo:
 @pytest.fixture
 def no_go(go: FakeGo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     go.program.unlink()
-    monkeypatch.setattr(build, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "is_supported_platform", lambda: False)
 
 
 async def test_each_program_is_built_once_and_found_again_without_a_build(go: FakeGo) -> None:
@@ -164,7 +165,7 @@ async def test_without_go_the_error_names_the_command_that_installs_it(no_go: No
 
 async def test_without_go_what_an_earlier_go_has_built_is_used(go: FakeGo, monkeypatch: pytest.MonkeyPatch) -> None:
     built = await Builder(progress=Shown()).programs((ETCD,))
-    monkeypatch.setattr(build, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "find_go", lambda: None)
     assert await Builder(progress=Shown()).programs((ETCD,)) == built
 
 

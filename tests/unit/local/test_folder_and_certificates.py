@@ -16,7 +16,7 @@ from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.local.binaries import PROGRAMS, from_assets
-from gitops_ctl.local.build import peers_cache
+from gitops_ctl.local.cache import peers_cache
 from gitops_ctl.local.certificates import Authority, service_account_key
 from gitops_ctl.local.controlplane import issue_kubeconfig
 from gitops_ctl.local.ports import pick_ports

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.local import published
+from gitops_ctl.local import golang
 from gitops_ctl.local.progress import LineProgress
 from gitops_ctl.local.published import Published, published_files
 from tests.support.fake_go import FakeGo
@@ -85,7 +85,8 @@ async def test_the_files_are_copied_once_and_found_again_without_go(
         "crd/b.yaml": "crd/b.yaml",
     }
     assert list(files) == ["crd/a.yaml", "crd/b.yaml"]
-    monkeypatch.setattr(published, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "is_supported_platform", lambda: False)
     assert await published_files(module) == files
 
 
@@ -98,7 +99,8 @@ async def test_another_choice_of_the_same_module_is_another_copy(module: Publish
 async def test_without_go_and_files_the_error_names_the_command(
     module: Published, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(published, "find_go", lambda: None)
-    with pytest.raises(BlockedError, match="come from its Go module and Go is not installed") as caught:
+    monkeypatch.setattr(golang, "find_go", lambda: None)
+    monkeypatch.setattr(golang, "is_supported_platform", lambda: False)
+    with pytest.raises(BlockedError) as caught:
         await published_files(module)
     assert "go.dev/dl" in caught.value.hint

@@ -6,8 +6,8 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TerminalError
-from gitops_ctl.local.talosmachines import Machine, TalosMachines, find_checkout, machine_config
+from gitops_ctl.core.errors import TerminalError
+from gitops_ctl.local.talosmachines import Machine, TalosMachines, machine_config
 from gitops_ctl.talos.client import TalosClient
 from gitops_ctl.talos.machineconfig import kube_proxy_part
 from gitops_ctl.talos.talosconfig import parse_talosconfig
@@ -22,14 +22,7 @@ def machine(name: str = "cp-1") -> Machine:
 
 
 def machines(folder: Path) -> TalosMachines:
-    return TalosMachines(folder, checkout=find_checkout(), clock=SystemClock())
-
-
-def test_an_installed_package_says_that_the_stand_in_needs_a_checkout(tmp_path: Path) -> None:
-    with pytest.raises(BlockedError) as caught:
-        find_checkout(tmp_path)
-    assert caught.value.code is ErrorCode.TOOL_MISSING
-    assert "checkout" in caught.value.hint
+    return TalosMachines(folder, clock=SystemClock())
 
 
 def test_a_control_plane_names_kube_proxy_and_a_worker_does_not() -> None:

@@ -20,9 +20,9 @@ def programs(tmp_path: Path) -> Path:
     return tmp_path
 
 
-def setup(programs: Path) -> subprocess.CompletedProcess[str]:
+def setup(programs: Path, mode: str) -> subprocess.CompletedProcess[str]:
     environment = {**os.environ, "PATH": str(programs), "PYTHON": "python3"}
-    return subprocess.run([SETUP], env=environment, capture_output=True, text=True, check=False)
+    return subprocess.run([SETUP, mode], env=environment, capture_output=True, text=True, check=False)
 
 
 def add_python(programs: Path, version: str) -> None:
@@ -47,17 +47,20 @@ def test_missing_tools_are_named_together_with_one_command_of_this_system(
 ) -> None:
     if manager:
         (programs / manager).symlink_to("/usr/bin/true")
-    done = setup(programs)
+    done = setup(programs, "test-tools")
     assert done.returncode == 1
     assert "missing: python3 git gpg ssh-keygen" in done.stderr
     assert command in done.stderr
 
 
+def test_the_demo_asks_for_python_and_git_only(programs: Path) -> None:
+    assert setup(programs, "runtime").stderr.splitlines()[0] == "missing: python3 git"
+
+
 def test_a_python_that_is_too_old_is_named_with_its_version(programs: Path) -> None:
-    for name in ("git", "gpg", "ssh-keygen", "sshd"):
-        (programs / name).symlink_to("/usr/bin/true")
+    (programs / "git").symlink_to("/usr/bin/true")
     add_python(programs, "3.10.4")
-    done = setup(programs)
+    done = setup(programs, "runtime")
     assert done.returncode == 1
     assert "python3 is Python 3.10.4; 3.11 or newer is needed" in done.stderr
 

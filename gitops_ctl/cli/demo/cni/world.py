@@ -1,6 +1,6 @@
 """The world of `gitops-ctl demo cni`: a cluster of Talos machines, a forge with its repository, manager and cluster worker.
 
-The API server is real, and so are the DaemonSets of kube-proxy and Cilium; kwok plays their nodes, stand-ins play the machines.
+The API server is real, and so are the DaemonSets of kube-proxy and Cilium; their nodes are simulated, stand-ins play the machines.
 """
 
 from typing import Final
@@ -20,7 +20,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.local.clusterworker import mount_credentials, worker_objects, worker_process, worker_user
 from gitops_ctl.local.controlplane import Options, issue_kubeconfig
 from gitops_ctl.local.talosmachines import VERSION as TALOS_VERSION
-from gitops_ctl.local.talosmachines import Machine, TalosMachines, find_checkout, machine_config
+from gitops_ctl.local.talosmachines import Machine, TalosMachines, machine_config
 from gitops_ctl.local.targetcluster import CiliumValues, Forwarder, roll_out, target_options, worker_rights
 
 _OPERATIONS: Final = f"/apis/{ICHOR_GROUP}/{VERSION}/namespaces/{NAMESPACE}/talosoperations"
@@ -48,7 +48,7 @@ class CniWorld(ForgeWorld):
 
 async def cni_world(stage: Stage, *, separate: bool) -> CniWorld:
     """Start everything; with `separate` the cluster that is switched has an API server of its own."""
-    machines = TalosMachines(stage.home / "talos", checkout=find_checkout(), clock=stage.clock)
+    machines = TalosMachines(stage.home / "talos", clock=stage.clock)
     nodes = target_options([machine.name for machine in example_machines()])
     plain = Options(durable=False, event_ttl=nodes.event_ttl)
     own = await stage.cluster("management", plain if separate else nodes, manager=True, forge=True)

@@ -1,17 +1,14 @@
 """The world of `gitops-ctl demo rollout`: twelve stand-in switches, a forge, the manager, and the two device workers.
 
-API server, controllers and every process of the product are real, each with its own account and its shipped rights; kwok plays the Node on which
-the Pods of the workers run.
+API server, controllers and every process of the product are real, each with its own account and its shipped rights; the Node on which
+the Pods of the workers run is simulated.
 """
 
-import asyncio
-import json
-import sys
-from collections.abc import AsyncIterator, Mapping, Sequence
+from collections.abc import AsyncIterator, Sequence
 from dataclasses import replace
-from pathlib import Path
 from typing import Final
 
+from gitops_ctl.cli.demo.chart import load_topology_objects
 from gitops_ctl.cli.demo.forge import ForgeRepository, ForgeWorld, on_forge
 from gitops_ctl.cli.demo.rollout.repository import (
     FIRST,
@@ -22,14 +19,12 @@ from gitops_ctl.cli.demo.rollout.repository import (
     write_fleet,
 )
 from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
-from gitops_ctl.cli.demo.world import require
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at
 from gitops_ctl.local.controlplane import Options, issue_kubeconfig
 from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.product import PRODUCT_MANAGER, LocalManager, install_product, manager_process
 from gitops_ctl.local.supervise import ProcessSpec
 from gitops_ctl.local.switches import Switch, Switches
-from gitops_ctl.local.talosmachines import find_checkout
 
 FAILING: Final = "access-a2"
 """The switch that does not boot the second image."""
@@ -82,8 +77,7 @@ async def rollout_cluster(stage: Stage) -> Cluster:
 
 async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
     """Everything but the processes of the product, for these switches of the example."""
-    checkout = find_checkout()
-    switches = Switches(stage.home / "switches", checkout=checkout, clock=stage.clock)
+    switches = Switches(stage.home / "switches", clock=stage.clock)
     stage.stack.push_async_callback(switches.stop)
     await switches.start(fleet, (FIRST.image, SECOND.image))
     cluster = await rollout_cluster(stage)
@@ -91,34 +85,18 @@ async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
     repository = await on_forge(stage, cluster, TEAM)
     write_fleet(repository, switches.ports)
     await repository.publish("Add the access switches and what every rollout keeps to", cluster)
-    await _install(cluster, checkout, switches)
+    await _install(cluster, switches)
     stage.say(f"control plane: {cluster}")
     stage.say(f"forge: Gitea at {cluster.state.forge}")
     stage.say(f"switches: {len(switches.ports)} stand-ins, with gNOI over mutual TLS and NETCONF behind sshd")
     return RolloutWorld(stage, cluster, repository, switches)
 
 
-async def _install(cluster: Cluster, checkout: Path, switches: Switches) -> None:
+async def _install(cluster: Cluster, switches: Switches) -> None:
     """The part of the chart that managed topology switches on, the Secrets of the switches, and a volume for the journal."""
-    chart = await _chart(checkout, {"managedTopology": {"enabled": True, "namespaces": [NAMESPACE]}})
-    await cluster.apply((tree for tree in chart if text_at(tree, "kind") != "Deployment"), manager=PRODUCT_MANAGER)
+    await cluster.apply(load_topology_objects(), manager=PRODUCT_MANAGER)
     logins = (secret(NAMESPACE, name, switches.login(name)) for name in switches.ports)
     await cluster.apply((secret(NAMESPACE, "access-tls", switches.tls()), *logins, _volume()))
-
-
-async def _chart(checkout: Path, values: Mapping[str, object]) -> list[JsonObject]:
-    """The objects of the chart, rendered by the tool of the checkout."""
-    program = "import json, sys; from tools.render_install import chart_objects; print(json.dumps(chart_objects(json.loads(sys.argv[1]))))"
-    done = await asyncio.create_subprocess_exec(
-        *(sys.executable, "-c", program, json.dumps(values)),
-        cwd=checkout,
-        stdout=asyncio.subprocess.PIPE,
-        stderr=asyncio.subprocess.PIPE,
-    )
-    out, err = await done.communicate()
-    require(not done.returncode, f"the chart cannot be rendered: {err.decode().strip()}")
-    found: list[JsonObject] = json.loads(out)
-    return found
 
 
 def _volume() -> JsonObject:

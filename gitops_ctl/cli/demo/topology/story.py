@@ -127,7 +127,7 @@ class TopologyStory:
 
     async def taken_back(self) -> None:
         world = self._world
-        world.workshop.git("revert", "--no-edit", "-S", "HEAD", author=PLATFORM)
+        world.workshop.run_signed("revert", "--no-edit", "HEAD", author=PLATFORM)
         await world.push()
         await world.until_applied()
         await world.status(everywhere=True)

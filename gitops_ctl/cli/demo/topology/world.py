@@ -129,7 +129,7 @@ async def topology_world(stage: Stage) -> TopologyWorld:
     repository = on_git_server(stage, TEAM, name=TEAM.name)
     write_hall(repository)
     await repository.publish("Say where the Nodes of hall 7 stand, and who may use them", cluster)
-    stage.say(f"control plane: {cluster}, {len(NODES)} Nodes played by kwok")
+    stage.say(f"control plane: {cluster}, {len(NODES)} simulated Nodes")
     stage.say(f"Node Feature Discovery {NFD_CRDS.version}: nfd-master; what it would see of a CPU is written by hand")
     stage.say(f"Kueue {KUEUE_CRDS.version}: its scheduler and its topologies, without Jobs")
     stage.say("manager: runs with its own account and its shipped rights")

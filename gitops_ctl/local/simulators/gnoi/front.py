@@ -30,7 +30,7 @@ class Front:
         self.shown = shown
         self._inner_port = inner_port
         self._address = host, port
-        self._connections: set[asyncio.Transport] = set()
+        self._connections: set[asyncio.WriteTransport] = set()
         self._server: asyncio.Server | None = None
         self.accepted = 0
         """TLS handshakes that ended well for both sides."""

@@ -50,7 +50,7 @@ class OsService(os_pb2_grpc.OSServicer):
                 switch.require_activatable(device, version, standby=standby)
                 switch.activate(device, version, standby=standby, no_reboot=no_reboot, now=time.time())
         except RefusedError as refused:
-            error = os_pb2.ActivateError(type=os_pb2.ActivateError.Type.Value(refused.kind), detail=refused.detail)
+            error = os_pb2.ActivateError(type=refused.kind, detail=refused.detail)
             return os_pb2.ActivateResponse(activate_error=error)
         await self._faults.at("Activate:done", context)
         return os_pb2.ActivateResponse(activate_ok=os_pb2.ActivateOK())
@@ -59,7 +59,7 @@ class OsService(os_pb2_grpc.OSServicer):
         await self._guard.enter("Install", context)
         await self._faults.at("Install", context)
         first = await context.read()
-        if first is grpc.aio.EOF or first.WhichOneof("request") != "transfer_request":
+        if not isinstance(first, os_pb2.InstallRequest) or first.WhichOneof("request") != "transfer_request":
             await _invalid(context, self._file, "the first message is no transfer_request")
         await _Install(first.transfer_request, context, file=self._file, faults=self._faults).run()
 
@@ -143,7 +143,7 @@ class _Install:
         told = 0
         while True:
             message = await reading
-            kind = None if message is grpc.aio.EOF else message.WhichOneof("request")
+            kind = message.WhichOneof("request") if isinstance(message, os_pb2.InstallRequest) else None
             if kind == "transfer_end":
                 return True
             if kind != "transfer_content":
@@ -205,7 +205,7 @@ class _Install:
         return True
 
     async def _refuse(self, kind: str, detail: str) -> None:
-        error = os_pb2.InstallError(type=os_pb2.InstallError.Type.Value(kind), detail=detail)
+        error = os_pb2.InstallError(type=kind, detail=detail)
         await self._answer(install_error=error)
 
     async def _answer(self, **members: Any) -> None:

@@ -2,6 +2,7 @@
 
 import asyncio
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import grpc
@@ -11,7 +12,6 @@ from gitops_ctl.local.simulators.gnoi.faults import Faults
 from gitops_ctl.local.simulators.gnoi.front import Front, Shown
 from gitops_ctl.local.simulators.gnoi.guard import Guard
 from gitops_ctl.local.simulators.gnoi.os_service import OsService
-from gitops_ctl.local.simulators.gnoi.public_target import PublicTarget
 from gitops_ctl.local.simulators.gnoi.system_service import SystemService
 from gitops_ctl.local.simulators.iosxe.state import DeviceFile
 from gitops_ctl.netpb.gnoi.os import os_pb2_grpc
@@ -29,7 +29,7 @@ class GnoiSide:
         host: to listen on.
         port: to listen on.
         login: username and password that every call must carry.
-        public: it answers as the public target, which has no service OS.
+        system: makes another System service, given `faults` and `guard`; with it there is no OS service.
     """
 
     def __init__(
@@ -40,7 +40,7 @@ class GnoiSide:
         host: str,
         port: int,
         login: tuple[str, str] | None = None,
-        public: bool = False,
+        system: Callable[..., system_pb2_grpc.SystemServicer] | None = None,
     ) -> None:
         self.file = DeviceFile(path)
         self.guard = Guard(self.file, login=login)
@@ -48,7 +48,7 @@ class GnoiSide:
         self._server = grpc.aio.server()
         inner = self._server.add_insecure_port("127.0.0.1:0")
         self.front = self._faults.front = Front(shown, inner_port=inner, host=host, port=port)
-        self.public = PublicTarget(faults=self._faults, guard=self.guard) if public else None
+        self.system = system(faults=self._faults, guard=self.guard) if system else None
         self._is_offered = True
         self._turn = asyncio.Lock()
         self._living: asyncio.Task[None] | None = None
@@ -56,12 +56,15 @@ class GnoiSide:
     async def __aenter__(self) -> "GnoiSide":
         with self.file.change() as device:
             device.update(switch.prepared(device))
-        members = {"faults": self._faults, "guard": self.guard}
-        if self.public is not None:
-            system_pb2_grpc.add_SystemServicer_to_server(self.public, self._server)
+        if self.system is not None:
+            system_pb2_grpc.add_SystemServicer_to_server(self.system, self._server)
         else:
-            os_pb2_grpc.add_OSServicer_to_server(OsService(self.file, **members), self._server)
-            system_pb2_grpc.add_SystemServicer_to_server(SystemService(self.file, **members), self._server)
+            os_pb2_grpc.add_OSServicer_to_server(
+                OsService(self.file, faults=self._faults, guard=self.guard), self._server
+            )
+            system_pb2_grpc.add_SystemServicer_to_server(
+                SystemService(self.file, faults=self._faults, guard=self.guard), self._server
+            )
         await self._server.start()
         await self.front.listen(True)
         self._living = asyncio.create_task(self._live())

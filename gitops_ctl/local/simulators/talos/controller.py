@@ -4,6 +4,7 @@ It runs when its inputs change and at no other time: an object that somebody del
 """
 
 import asyncio
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,7 +21,7 @@ async def control(machine: Machine, kubeconfig: Path) -> None:
     """Run for ever."""
     seen: object = None
     while True:
-        await machine.wait_until(lambda seen=seen: _inputs(machine) not in (seen, None))
+        await machine.wait_until(partial(_has_new_inputs, machine, seen))
         inputs, manifests = _inputs(machine), machine.manifests()
         try:
             async with Cluster(kubeconfig) as cluster:
@@ -33,6 +34,10 @@ async def control(machine: Machine, kubeconfig: Path) -> None:
         seen = inputs
         machine.manifests_applied = tuple(manifests)
         machine.changed()
+
+
+def _has_new_inputs(machine: Machine, seen: object) -> bool:
+    return _inputs(machine) not in (seen, None)
 
 
 def _inputs(machine: Machine) -> object:

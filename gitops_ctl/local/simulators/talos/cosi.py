@@ -3,6 +3,7 @@
 import hashlib
 from collections.abc import AsyncIterator, Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 import grpc
@@ -10,6 +11,7 @@ import yaml
 from google.protobuf import json_format, struct_pb2
 from google.protobuf.message import Message
 
+from gitops_ctl.local.simulators.talos.context import CallContext
 from gitops_ctl.local.simulators.talos.faults import Faults
 from gitops_ctl.local.simulators.talos.front import Front
 from gitops_ctl.local.simulators.talos.machine import STATIC_PODS, Machine
@@ -110,14 +112,16 @@ def _manifest_statuses(machine: Machine) -> dict[str, Held]:
 RESOURCES: dict[tuple[str, str], Callable[[Machine], dict[str, Held]]] = {
     ("config", "MachineConfigs.config.talos.dev"): _configs,
     ("config", "MachineTypes.config.talos.dev"): lambda machine: {
-        "machine-type": Held(config_pb2.MachineTypeSpec(machine_type=machine.machine_type_number))
+        "machine-type": Held(
+            config_pb2.MachineTypeSpec(machine_type=config_pb2.MachineType.Name(machine.machine_type_number))
+        )
     },
     ("runtime", "Services.v1alpha1.talos.dev"): _services,
     ("runtime", "BootIDs.runtime.talos.dev"): lambda machine: {
         "boot-id": Held(runtime_pb2.BootIDSpec(boot_id=machine.boot_id))
     },
     ("runtime", "MachineStatuses.runtime.talos.dev"): lambda _: {
-        "machine": Held(runtime_pb2.MachineStatusSpec(stage=4))
+        "machine": Held(runtime_pb2.MachineStatusSpec(stage="MACHINE_STAGE_RUNNING"))
     },
     ("k8s", f"KubePrismConfigs.{_K8S}"): _prism_configs,
     ("k8s", f"KubePrismStatuses.{_K8S}"): _prism_statuses,
@@ -152,21 +156,19 @@ class StateService(state_pb2_grpc.StateServicer):
         self._front = front
         self._faults = faults
 
-    async def Get(self, request: state_pb2.GetRequest, context: grpc.aio.ServicerContext) -> state_pb2.GetResponse:
+    async def Get(self, request: state_pb2.GetRequest, context: CallContext) -> state_pb2.GetResponse:
         found = await self._of_type("Get", request, context)
         if request.id not in found:
             text = f"resource {request.type}({request.namespace}/{request.id}@undefined) doesn't exist"
             await context.abort(grpc.StatusCode.NOT_FOUND, text)
         return state_pb2.GetResponse(resource=_resource(request, request.id, found[request.id]))
 
-    async def List(
-        self, request: state_pb2.ListRequest, context: grpc.aio.ServicerContext
-    ) -> AsyncIterator[state_pb2.ListResponse]:
+    async def List(self, request: state_pb2.ListRequest, context: CallContext) -> AsyncIterator[state_pb2.ListResponse]:
         for name, held in (await self._of_type("List", request, context)).items():
             yield state_pb2.ListResponse(resource=_resource(request, name, held))
 
     async def Watch(
-        self, request: state_pb2.WatchRequest, context: grpc.aio.ServicerContext
+        self, request: state_pb2.WatchRequest, context: CallContext
     ) -> AsyncIterator[state_pb2.WatchResponse]:
         await self._of_type("Watch", request, context)
         known: dict[str, bytes] = {}
@@ -178,21 +180,21 @@ class StateService(state_pb2_grpc.StateServicer):
             first = True
             if events:
                 yield state_pb2.WatchResponse(event=events)
-            await self._machine.wait_until(lambda known=known: self._differs(request, known))
+            await self._machine.wait_until(partial(self._differs, request, known))
 
-    async def Create(self, request: Any, context: grpc.aio.ServicerContext) -> Any:
+    async def Create(self, request: Any, context: CallContext) -> Any:
         await self._refuse(context)
 
-    async def Update(self, request: Any, context: grpc.aio.ServicerContext) -> Any:
+    async def Update(self, request: Any, context: CallContext) -> Any:
         await self._refuse(context)
 
-    async def Destroy(self, request: Any, context: grpc.aio.ServicerContext) -> Any:
+    async def Destroy(self, request: Any, context: CallContext) -> Any:
         await self._refuse(context)
 
-    async def _refuse(self, context: grpc.aio.ServicerContext) -> None:
+    async def _refuse(self, context: CallContext) -> None:
         await context.abort(grpc.StatusCode.PERMISSION_DENIED, "write access is not allowed")
 
-    async def _of_type(self, method: str, request: Any, context: grpc.aio.ServicerContext) -> dict[str, Held]:
+    async def _of_type(self, method: str, request: Any, context: CallContext) -> dict[str, Held]:
         roles = await authorise(self._front, method, context)
         if request.namespace not in NAMESPACES:
             text = f'namespace "{request.namespace}" is not supported'

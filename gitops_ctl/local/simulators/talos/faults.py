@@ -7,6 +7,8 @@ from dataclasses import dataclass
 
 import grpc
 
+from gitops_ctl.local.simulators.talos.context import CallContext
+
 KINDS = ("delay", "drop-before", "drop-after", "error", "unavailable")
 
 
@@ -39,7 +41,7 @@ class Faults:
     def clear(self) -> None:
         self._orders.clear()
 
-    async def before(self, method: str, context: grpc.aio.ServicerContext) -> None:
+    async def before(self, method: str, context: CallContext) -> None:
         """Call it before anything is done."""
         for fault in self._due(method):
             if fault.kind == "unavailable":

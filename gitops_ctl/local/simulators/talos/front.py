@@ -25,7 +25,7 @@ class Front:
         self._with_alpn = True
         self._listening = True
         self._roles: dict[int, tuple[str, ...]] = {}
-        self._connections: set[asyncio.Transport] = set()
+        self._connections: set[asyncio.WriteTransport] = set()
         self._servers: list[asyncio.Server] = []
         self._address: tuple[str, int] = ("", 0)
 

@@ -2,6 +2,7 @@
 
 import grpc
 
+from gitops_ctl.local.simulators.talos.context import CallContext
 from gitops_ctl.local.simulators.talos.front import Front
 
 ADMIN, OPERATOR, READER = "os:admin", "os:operator", "os:reader"
@@ -21,7 +22,7 @@ ROLES = {
 SENSITIVE = {"MachineConfigs.config.talos.dev"}
 
 
-async def authorise(front: Front, method: str, context: grpc.aio.ServicerContext) -> set[str]:
+async def authorise(front: Front, method: str, context: CallContext) -> set[str]:
     """Roles of the caller; the call ends here when they are not enough, or when it wants to go on to another machine."""
     metadata = context.invocation_metadata() or ()
     nodes = [value for key, value in metadata if key == "node"]

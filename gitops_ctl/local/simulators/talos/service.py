@@ -11,6 +11,7 @@ from typing import Any
 import grpc
 
 from gitops_ctl.local.simulators.talos.config import Config, InvalidError, ParseError
+from gitops_ctl.local.simulators.talos.context import CallContext
 from gitops_ctl.local.simulators.talos.faults import Faults
 from gitops_ctl.local.simulators.talos.front import Front
 from gitops_ctl.local.simulators.talos.machine import Machine
@@ -33,17 +34,17 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         self._kubeconfig = kubeconfig
         self.calls: dict[str, int] = {}
 
-    async def Version(self, request: Any, context: grpc.aio.ServicerContext) -> machine_pb2.VersionResponse:
+    async def Version(self, request: Any, context: CallContext) -> machine_pb2.VersionResponse:
         await self._begin("Version", context)
         version = machine_pb2.VersionInfo(tag=self._machine.state.version, os="linux", arch="amd64")
         features = machine_pb2.FeaturesInfo(rbac=True)
         return machine_pb2.VersionResponse(messages=[machine_pb2.Version(version=version, features=features)])
 
-    async def Hostname(self, request: Any, context: grpc.aio.ServicerContext) -> machine_pb2.HostnameResponse:
+    async def Hostname(self, request: Any, context: CallContext) -> machine_pb2.HostnameResponse:
         await self._begin("Hostname", context)
         return machine_pb2.HostnameResponse(messages=[machine_pb2.Hostname(hostname=self._machine.state.nodename)])
 
-    async def ServiceList(self, request: Any, context: grpc.aio.ServicerContext) -> machine_pb2.ServiceListResponse:
+    async def ServiceList(self, request: Any, context: CallContext) -> machine_pb2.ServiceListResponse:
         await self._begin("ServiceList", context)
         services = [
             machine_pb2.ServiceInfo(id=name, state="Running", health=machine_pb2.ServiceHealth(healthy=service.healthy))
@@ -52,7 +53,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         return machine_pb2.ServiceListResponse(messages=[machine_pb2.ServiceList(services=services)])
 
     async def ApplyConfiguration(
-        self, request: machine_pb2.ApplyConfigurationRequest, context: grpc.aio.ServicerContext
+        self, request: machine_pb2.ApplyConfigurationRequest, context: CallContext
     ) -> machine_pb2.ApplyConfigurationResponse:
         await authorise(self._front, "ApplyConfiguration", context)
         self._count("ApplyConfiguration")
@@ -69,7 +70,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         finally:
             machine.applying = False
 
-    async def Kubeconfig(self, request: Any, context: grpc.aio.ServicerContext) -> AsyncIterator[common_pb2.Data]:
+    async def Kubeconfig(self, request: Any, context: CallContext) -> AsyncIterator[common_pb2.Data]:
         await self._begin("Kubeconfig", context)
         if self._machine.machine_type == "unknown":
             text = "machine type is not set, cannot use kubeconfig API"
@@ -79,13 +80,12 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
             await context.abort(grpc.StatusCode.UNIMPLEMENTED, text)
         if self._kubeconfig is None:
             await context.abort(grpc.StatusCode.FAILED_PRECONDITION, "no API server CA in the configuration")
-            return
         archive = unclosed_archive(self._kubeconfig.read_bytes())
         for start in range(0, len(archive), 1000):
             yield common_pb2.Data(bytes=archive[start : start + 1000])
 
     async def _apply(
-        self, request: machine_pb2.ApplyConfigurationRequest, context: grpc.aio.ServicerContext
+        self, request: machine_pb2.ApplyConfigurationRequest, context: CallContext
     ) -> machine_pb2.ApplyConfigurationResponse:
         # whole: the order of the server, step by step
         machine, mode = self._machine, request.mode
@@ -111,7 +111,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
             await context.abort(grpc.StatusCode.INVALID_ARGUMENT, str(error))
             raise
         if mode == _Modes.Value("AUTO"):
-            mode = _Modes.Value("NO_REBOOT")
+            mode = machine_pb2.ApplyConfigurationRequest.NO_REBOOT
         details = _STAGED if mode == _Modes.Value("STAGED") else _APPLIED
         if request.dry_run:
             said = f"Dry run summary:\n{details} (skipped in dry-run).\n{_difference(machine.active.text, config.text)}"
@@ -124,7 +124,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         answer = machine_pb2.ApplyConfiguration(mode=mode, mode_details=details, warnings=warnings)
         return machine_pb2.ApplyConfigurationResponse(messages=[answer])
 
-    async def _begin(self, method: str, context: grpc.aio.ServicerContext) -> None:
+    async def _begin(self, method: str, context: CallContext) -> None:
         await authorise(self._front, method, context)
         self._count(method)
         await self._faults.before(method, context)

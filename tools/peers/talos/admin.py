@@ -7,11 +7,11 @@ from aiohttp import web
 
 from gitops_ctl.local.simulators.talos.config import Config
 from gitops_ctl.local.simulators.talos.faults import Fault, Faults
-from gitops_ctl.local.simulators.talos.forwarding import Forwarding
 from gitops_ctl.local.simulators.talos.front import Front
 from gitops_ctl.local.simulators.talos.machine import Machine
 from gitops_ctl.local.simulators.talos.service import MachineService
 from gitops_ctl.local.simulators.talos.state import sha256
+from tools.peers.talos.forwarding import Forwarding
 
 
 class Admin:

@@ -1,4 +1,4 @@
-"""`python -m gitops_ctl.local.simulators.gnoi`: the gNOI side of one switch, until it is ended.  It prints `ready` when it answers."""
+"""`python -m tools.peers.gnoi`: the gNOI side of one switch, until it is ended.  It prints `ready` when it answers."""
 
 import argparse
 import asyncio
@@ -8,9 +8,9 @@ from pathlib import Path
 
 from aiohttp import web
 
-from gitops_ctl.local.simulators.gnoi.admin import Admin
 from gitops_ctl.local.simulators.gnoi.front import Shown
 from gitops_ctl.local.simulators.gnoi.peer import GnoiSide
+from tools.peers.gnoi.admin import Admin
 
 
 async def serve(arguments: argparse.Namespace) -> None:
@@ -47,7 +47,7 @@ def _address(text: str) -> tuple[str, int]:
 
 def main() -> None:
     """The program."""
-    parser = argparse.ArgumentParser(prog="python -m gitops_ctl.local.simulators.gnoi")
+    parser = argparse.ArgumentParser(prog="python -m tools.peers.gnoi")
     parser.add_argument("--state", type=Path, required=True, help="the device file")
     parser.add_argument("--listen", required=True, help="HOST:PORT of gNOI")
     parser.add_argument("--admin", required=True, help="HOST:PORT of the tests' side")

@@ -1,0 +1,10 @@
+"""The per-user cache of downloaded and built programs."""
+
+import os
+from pathlib import Path
+
+
+def peers_cache() -> Path:
+    """Where downloaded and built components are kept."""
+    base = os.environ.get("XDG_CACHE_HOME") or str(Path.home() / ".cache")
+    return Path(base).absolute() / "gitops-ctl" / "peers"

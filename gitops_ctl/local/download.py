@@ -1,0 +1,125 @@
+"""Resumable HTTP download of a file whose size and SHA-256 are known in advance.
+
+Proxies come from `https_proxy`, `http_proxy` and `no_proxy`, logins from the URL or `~/.netrc`.  Messages name only the host,
+because a mirror URL may hold a password or a token.
+"""
+
+import asyncio
+import hashlib
+import os
+import ssl
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+from urllib.parse import urlsplit
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import TerminalError, Unavailable
+
+# OpenSSL itself reads SSL_CERT_FILE and SSL_CERT_DIR.
+_CA_VARIABLES: Final = ("CONDA_SSL_VERIFY", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
+_ATTEMPTS: Final = 3
+_TIMEOUT_S: Final = 30.0
+
+
+@dataclass(frozen=True, slots=True)
+class PinnedFile:
+    """A remote file with its expected content."""
+
+    url: str
+    sha256: str
+    size: int
+
+    @property
+    def host(self) -> str:
+        return urlsplit(self.url).netloc.rpartition("@")[2]
+
+
+async def download_file(file: PinnedFile, target: Path, *, report: Callable[[int], None]) -> None:
+    """Complete `target`, keeping the bytes it already has; `report` gets the number of bytes so far.
+
+    Raises:
+        Unavailable: the transfer failed; the partial file is kept for the next call.
+        TerminalError: the content is not the pinned one; the file is removed.
+    """
+    for _ in range(2):
+        is_resumed = _measure(target) > 0
+        await _fetch_with_retries(file, target, report)
+        if await asyncio.to_thread(_hash_file, target) == file.sha256:
+            return
+        await asyncio.to_thread(target.unlink)
+        # Only bytes left by an earlier run are worth a second try.
+        if not is_resumed:
+            break
+    raise TerminalError(
+        f"the file from {file.host} does not have the pinned SHA-256 {file.sha256}",
+        code=ErrorCode.LOCAL_SYSTEM,
+        subject=target.name,
+        hint="nothing of it was used; check the mirror or proxy, which may answer with a login page",
+    )
+
+
+async def _fetch_with_retries(file: PinnedFile, target: Path, report: Callable[[int], None]) -> None:
+    import aiohttp  # noqa: PLC0415 - not needed to ask for the help text
+
+    cause = ""
+    for _ in range(_ATTEMPTS):
+        try:
+            if _measure(target) < file.size:
+                await _fetch_remainder(file, target, report)
+            return
+        except aiohttp.ClientResponseError as error:
+            cause = f"HTTP status {error.status}"
+        except aiohttp.ClientConnectorError as error:
+            cause = str(error)
+        except (aiohttp.ClientError, TimeoutError) as error:
+            # Their text may hold the URL.
+            cause = type(error).__name__
+    raise Unavailable(
+        f"cannot download from {file.host}: {cause}",
+        code=ErrorCode.LOCAL_SYSTEM,
+        subject=target.name,
+        hint="check https_proxy, SSL_CERT_FILE or GITOPS_CTL_CONDA_MIRROR and run the command again; it resumes",
+    )
+
+
+async def _fetch_remainder(file: PinnedFile, target: Path, report: Callable[[int], None]) -> None:
+    import aiohttp  # noqa: PLC0415 - not needed to ask for the help text
+
+    offset = _measure(target)
+    headers = {"Accept-Encoding": "identity", **({"Range": f"bytes={offset}-"} if offset else {})}
+    timeout = aiohttp.ClientTimeout(sock_connect=_TIMEOUT_S, sock_read=_TIMEOUT_S)
+    async with (
+        aiohttp.ClientSession(trust_env=True, timeout=timeout, raise_for_status=True) as session,
+        session.get(file.url, headers=headers, ssl=_create_tls_context()) as response,
+    ):
+        # A server may ignore the range and send everything.
+        with target.open("ab" if response.status == 206 else "wb") as stream:
+            async for chunk in response.content.iter_any():
+                stream.write(chunk)
+                if stream.tell() > file.size:
+                    return  # cannot match the hash, and must not fill the disk
+                report(stream.tell())
+
+
+def _create_tls_context() -> ssl.SSLContext:
+    context = ssl.create_default_context()
+    for variable in _CA_VARIABLES:
+        bundle = Path(os.environ.get(variable, ""))
+        if bundle.is_file():
+            try:
+                context.load_verify_locations(bundle)
+            except OSError as error:
+                message = f"{variable} does not name a readable file of PEM certificates"
+                raise TerminalError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(bundle)) from error
+    return context
+
+
+def _measure(path: Path) -> int:
+    return path.stat().st_size if path.exists() else 0
+
+
+def _hash_file(path: Path) -> str:
+    with path.open("rb") as stream:
+        return hashlib.file_digest(stream, "sha256").hexdigest()

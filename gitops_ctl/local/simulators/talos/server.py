@@ -1,0 +1,95 @@
+"""`python -m gitops_ctl.local.simulators.talos.server`: one machine, until it is ended.  It prints `ready` when it answers."""
+
+import argparse
+import asyncio
+import signal
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import grpc
+
+from gitops_ctl.local.simulators.talos.controller import control
+from gitops_ctl.local.simulators.talos.cosi import StateService
+from gitops_ctl.local.simulators.talos.faults import Faults
+from gitops_ctl.local.simulators.talos.front import Front
+from gitops_ctl.local.simulators.talos.machine import Machine
+from gitops_ctl.local.simulators.talos.service import MachineService
+from gitops_ctl.local.simulators.talos.state import StateFile
+from gitops_ctl.netpb.cosi import state_pb2_grpc
+from gitops_ctl.netpb.talos.machine import machine_pb2_grpc
+
+_LARGEST = 32 * 2**20
+
+
+class TalosServer:
+    """The API and the manifest controller of one machine; made inside a running event loop."""
+
+    def __init__(self, arguments: argparse.Namespace, *, interceptors: Sequence[Any] = ()) -> None:
+        self._arguments = arguments
+        limits = [("grpc.max_receive_message_length", _LARGEST), ("grpc.max_send_message_length", _LARGEST)]
+        self._server = grpc.aio.server(interceptors=interceptors, options=limits)
+        self.machine = Machine(StateFile.load(arguments.state))
+        port = self._server.add_insecure_port("127.0.0.1:0")
+        self.front = Front(ca=arguments.ca, certificate=arguments.certificate, key=arguments.key, inner_port=port)
+        self.faults = Faults(self.front.cut)
+        self.service = MachineService(
+            self.machine, front=self.front, faults=self.faults, kubeconfig=arguments.kubeconfig
+        )
+        machine_pb2_grpc.add_MachineServiceServicer_to_server(self.service, self._server)
+        state = StateService(self.machine, front=self.front, faults=self.faults)
+        state_pb2_grpc.add_StateServicer_to_server(state, self._server)
+
+    async def run(self) -> None:
+        """Serve until SIGTERM or SIGINT."""
+        await self._server.start()
+        await self.front.start(*split_address(self._arguments.listen))
+        controller = asyncio.create_task(_controlled(self.machine, self._arguments.kubeconfig))
+        print("ready", flush=True)
+        end = asyncio.Event()
+        for number in (signal.SIGTERM, signal.SIGINT):
+            asyncio.get_running_loop().add_signal_handler(number, end.set)
+        tasks = {asyncio.create_task(end.wait()), controller}
+        await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        for task in tasks:
+            task.cancel()
+        with suppress(asyncio.CancelledError):
+            await controller
+        self.front.cut()
+        await self._server.stop(grace=None)
+
+
+async def _controlled(machine: Machine, kubeconfig: Path | None) -> None:
+    if kubeconfig is None:
+        await asyncio.Event().wait()
+    else:
+        await control(machine, kubeconfig)
+
+
+def split_address(text: str) -> tuple[str, int]:
+    """Host and port of `HOST:PORT`."""
+    host, _, port = text.rpartition(":")
+    return host, int(port)
+
+
+def build_parser() -> argparse.ArgumentParser:
+    """The options that `TalosServer` reads."""
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--state", type=Path, required=True)
+    parser.add_argument("--listen", required=True, help="HOST:PORT of the Talos API")
+    parser.add_argument("--ca", type=Path, required=True)
+    parser.add_argument("--certificate", type=Path, required=True)
+    parser.add_argument("--key", type=Path, required=True)
+    parser.add_argument(
+        "--kubeconfig", type=Path, help="administrator of the target cluster; without it nothing is created"
+    )
+    return parser
+
+
+async def _serve() -> None:
+    await TalosServer(build_parser().parse_args()).run()
+
+
+if __name__ == "__main__":
+    asyncio.run(_serve())
