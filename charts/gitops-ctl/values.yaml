@@ -74,6 +74,8 @@ managedTopology:
   # ConfigMaps of the fleet policy, which comes from Git, and of its ledger, in the namespace of the manager.
   fleetPolicy: gitops-ctl-topology-policy
   ledger: gitops-ctl-topology-ledger
+  # True creates a minimal fleet policy instead, which is enough to configure devices: one at a time, no zones, no risk groups.
+  createFleetPolicy: false
   # ServiceAccounts of the two device workers, by the names that the fleet policy has for them.  They are reserved to the manager in the namespaces above.
   workerAccounts:
     appHosting: gitops-ctl-app-hosting

@@ -85,9 +85,11 @@ CONSENT_ANNOTATIONS: Final = frozenset(
         ANNOTATION_ALLOW_NODE_DROP,
         ANNOTATION_ALLOW_DRAIN,
         ANNOTATION_DRAIN_WINDOW,
+        ANNOTATION_ALLOW_MASS_REMOVAL,
+        ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     }
 )
-"""Annotations whose change in Git has the verb `consent`."""
+"""Annotations that carry a consent."""
 
 APPLY_MODES: Final = ("Override", "IfNotPresent", "Ignore")
 PROPAGATION_POLICIES: Final = ("Foreground", "Background", "Orphan")

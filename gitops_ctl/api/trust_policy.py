@@ -28,15 +28,35 @@ RuleVerb = Literal[
     "trust",
     "delete",
     "merge",
+    "enforce",
+    "cli",
+    "secret",
+    "unconfirmed",
+    "mass-removal",
+    "management-change",
 ]
 """Verbs that a rule can give; `propose` is given by being a proposer."""
 
 ConsentVerb = Literal[
-    "edit", "topology", "plan", "approve", "activate", "recover", "control", "endpoint", "policy", "trust", "delete"
+    "edit",
+    "topology",
+    "plan",
+    "approve",
+    "activate",
+    "recover",
+    "control",
+    "endpoint",
+    "policy",
+    "trust",
+    "delete",
+    "enforce",
+    "cli",
+    "secret",
+    "unconfirmed",
 ]
 """Verbs that a Consent document can agree to."""
 
-ForgeVerb = Literal["trust", "policy", "approve", "activate", "recover", "consent"]
+ForgeVerb = Literal["trust", "policy", "approve", "activate", "recover", "consent", "mass-removal", "management-change"]
 """Verbs that a merge by a forge carries only when the policy lists them."""
 
 KindRef = Annotated[str, Field(min_length=1, max_length=317, pattern=patterns.KIND_AND_GROUP)]
@@ -147,7 +167,7 @@ class PolicyRule(StrictModel):
 
     paths: Annotated[tuple[PathGlob, ...], Field(min_length=1, max_length=100)] | None = None
     kinds: Annotated[tuple[KindRef, ...], Field(min_length=1, max_length=100)] | None = None
-    verbs: Annotated[tuple[RuleVerb, ...], Field(min_length=1, max_length=13)]
+    verbs: Annotated[tuple[RuleVerb, ...], Field(min_length=1, max_length=19)]
     roles: Annotated[tuple[DnsLabel, ...], Field(min_length=1, max_length=100)]
     threshold: Annotated[int, Field(ge=1, le=10)] = 1
     distinct_from_author: bool | None = None
@@ -174,7 +194,7 @@ class Merges(StrictModel):
     forge_keys: Annotated[tuple[PlainKey, ...], Field(max_length=8)] = ()
     require_reviews: Annotated[int, Field(ge=0, le=10)] = 1
     reviewer_roles: Annotated[tuple[DnsLabel, ...], Field(max_length=100)] = ()
-    allow_verbs: Annotated[tuple[ForgeVerb, ...], Field(max_length=6)] = ()
+    allow_verbs: Annotated[tuple[ForgeVerb, ...], Field(max_length=8)] = ()
 
 
 class ProposerIdentity(StrictModel):

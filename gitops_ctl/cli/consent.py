@@ -1,6 +1,7 @@
 """`gitops-ctl consent`: prepares consent in a checkout; signing and committing stay with the person (gitops.md, section 4.4)."""
 
 import hashlib
+import re
 from datetime import timedelta
 from pathlib import Path
 from typing import Final, get_args
@@ -8,8 +9,11 @@ from typing import Final, get_args
 import click
 import yaml
 
+from gitops_ctl.api import patterns
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_DRAIN,
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_ALLOW_MASS_REMOVAL,
     ANNOTATION_ALLOW_NODE_DROP,
     ANNOTATION_ALLOW_PRUNE,
     ANNOTATION_CONFIRM_SWITCH,
@@ -121,6 +125,40 @@ def node_drop(digest: str, file: Path, *, name: str) -> int:
         digest,
         meaning="This consents to taking the labels of {object} from the Nodes of the set {digest}.",
     )
+
+
+@consent.command("mass-removal")
+@click.argument("digest")
+@_FILE
+@_NAME
+def mass_removal(digest: str, file: Path, *, name: str) -> int:
+    """Consent to the plan DIGEST of the IOSXEConfig in FILE, which removes a large part of its configuration."""
+    place = document_in(file, kind="IOSXEConfig", name=name)
+    return _consent_to_plan(place, ANNOTATION_ALLOW_MASS_REMOVAL, digest, risk="removes many entries from the device")
+
+
+@consent.command("management-change")
+@click.argument("digest")
+@_FILE
+@_NAME
+def management_change(digest: str, file: Path, *, name: str) -> int:
+    """Consent to the plan DIGEST of the IOSXEConfig in FILE, which changes management access without automatic rollback."""
+    place = document_in(file, kind="IOSXEConfig", name=name)
+    risk = "changes management access; the device will not roll back if that cuts the connection"
+    return _consent_to_plan(place, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, digest, risk=risk)
+
+
+def _consent_to_plan(place: Place, annotation: str, digest: str, *, risk: str) -> int:
+    if not re.fullmatch(patterns.DIGEST, digest):
+        raise Refused(
+            f"{annotation} needs the digest of the plan: sha256: and 64 hex digits",
+            code=ErrorCode.ANNOTATION_INVALID,
+            subject=str(place.file),
+            hint=f"copy it from `gitops-ctl explain iosxeconfig/{place.id.name}`",
+        )
+    edits = annotation_edits(place, name=annotation, value=digest)
+    meaning = f"This consents to the plan {digest} of {place.id}, which {risk}."
+    return carry_out(place, edits, meaning=meaning, known=f"{place.id} names {digest} already")
 
 
 def _digest_consent(place: Place, annotation: str, digest: str, *, meaning: str) -> int:

@@ -11,7 +11,7 @@ import click
 
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_REQUESTED_AT
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
-from gitops_ctl.cli.kinds import Named, naming_the_others, parse_named, ready_of
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, Named, naming_the_others, parse_named, ready_of
 from gitops_ctl.cli.output import say
 from gitops_ctl.core.clock import Clock, SystemClock, to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
@@ -52,9 +52,12 @@ def resume(*, what: str, kubeconfig: Path | None, context: str | None, namespace
 def reconcile(
     *, what: str, wait: bool, timeout: float, kubeconfig: Path | None, context: str | None, namespace: str
 ) -> None:
-    """Ask for a pass over WHAT (gsrc/NAME or gsync/NAME) now."""
+    """Ask for a pass over WHAT (gsrc/NAME, gsync/NAME or iosxeconfig/NAME) now.
+
+    For an IOSXEConfig, the worker compares the device with Git, and retries a write that failed.
+    """
     target = Target(kubeconfig, context, namespace)
-    named = parse_named(what, namespace=namespace)
+    named = parse_named(what, namespace=namespace, kinds=(GIT_SOURCE, SYNC, IOSXE_CONFIG))
     run_async(_request(target, named=named, limit_s=timeout if wait else 0.0, clock=SystemClock()))
 
 
@@ -121,5 +124,5 @@ async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock
             f"no answer within {limit_s:g} s",
             code=ErrorCode.UNAVAILABLE,
             subject=str(named),
-            hint="is the manager running? see `gitops-ctl status`",
+            hint=f"is the {'network worker' if named.kind is IOSXE_CONFIG else 'manager'} running? see `gitops-ctl status`",
         )

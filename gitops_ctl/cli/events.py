@@ -23,7 +23,7 @@ _COLUMNS = ("TIME", "TYPE", "REASON", "OBJECT", "NOTE")
 @cluster_options
 @output_option
 def events(*, limit: int, kubeconfig: Path | None, context: str | None, namespace: str, output: Format) -> None:
-    """Show what happened to sources, syncs, switches, proposals and scheduling."""
+    """Show what happened to sources, syncs, switches, proposals, devices and scheduling."""
     run_async(_events(Target(kubeconfig, context, namespace), limit=limit, form=output))
 
 

@@ -19,7 +19,8 @@ from gitops_ctl.cli.connection import (
     run_async,
 )
 from gitops_ctl.cli.history import Checkout, RangeText, open_checkout
-from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, ready_of
+from gitops_ctl.cli.iosxe.status import explain_config, format_config_facts
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, ready_of
 from gitops_ctl.cli.output import Format, Result, Table, output_option, write_result
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.switches import OPERATION, operation_facts
@@ -91,12 +92,18 @@ def explain_object(  # noqa: PLR0913  each is an option
     namespace: str,
     output: Format,
 ) -> None:
-    """Explain WHAT: an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or the reason of one, such as Unsigned."""
+    """Explain WHAT: an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or the reason of one, such as Unsigned.
+
+    `iosxeconfig/NAME` also shows the grant, the plan, the differences from the device and the last writes.
+    """
     codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
     codes = codes or [code for code in ErrorCode if what.lower() == code.reason.lower()]
     if codes:
         write_result(_code_result(codes[0]) if len(codes) == 1 else _codes_result(codes), form=output)
         return
+    word, slash, rest = what.partition("/")
+    if slash and word.lower() in IOSXE_CONFIG.words:
+        what = f"{IOSXE_CONFIG.name}.{IOSXE_CONFIG.group}/{rest}"
     try:
         wanted = ObjectId.parse(what)
     except ValueError as error:
@@ -108,9 +115,11 @@ def explain_object(  # noqa: PLR0913  each is an option
     wanted = ObjectId.parse(text_at(facts, "object"))
     if wanted.group_kind != OPERATION:
         facts |= _from_checkout(directory, wanted=wanted, facts=facts, policy_path=policy_path)
-    rows = tuple((name, str(value)) for name, value in facts.items() if value not in ("", None) and name != "commit")
+    plain = {name: value for name, value in facts.items() if name not in ("commit", "configuration")}
+    rows = tuple((name, str(value)) for name, value in plain.items() if value not in ("", None))
     commit = object_at(facts, "commit")
     rows += tuple((name, str(value)) for name, value in _commit_rows(commit))
+    rows += tuple(format_config_facts(object_at(facts, "configuration")))
     write_result(Result("Explanation", facts, Table(("FACT", "VALUE"), rows), (str(wanted),)), form=output)
 
 
@@ -144,6 +153,8 @@ async def _facts(target: Target, *, wanted: ObjectId) -> dict[str, JsonValue]:
             return {"object": str(wanted), "live": "present", **operation_facts(live)} if live else _gone(wanted)
         sync = await _sync_of(client, live, wanted=wanted, namespace=target.namespace)
         facts: dict[str, JsonValue] = {"object": str(wanted), "live": "present" if live else "absent"}
+        if live and wanted.group_kind == (IOSXE_CONFIG.group, IOSXE_CONFIG.name):
+            facts["configuration"] = explain_config(live)
         if not sync:
             return facts | {"owner": "no Sync of gitops-ctl" if live else "unknown: there is no live object"}
         owner, followed = NamespacedName.of(sync), text_at(sync, "spec", "sourceRef", "name")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 from urllib.parse import quote
 
-from gitops_ctl.api.names import GROUP, VERSION
+from gitops_ctl.api.names import CONFIG_GROUP, GROUP, VERSION
 from gitops_ctl.cli.connection import checked_name, require_namespace
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
@@ -21,20 +21,22 @@ _LISTED_NAMES = 10
 
 @dataclass(frozen=True, slots=True)
 class Kind:
-    """A kind and the words that mean it."""
+    """A kind and the words that mean it: singular, plural, short name, and any others."""
 
     name: str
     plural: str
     words: tuple[str, ...]
+    group: str = GROUP
 
     def path(self, namespace: str = "", name: str = "") -> str:
         scope = f"/namespaces/{quote(namespace, safe='')}" if namespace else ""
         tail = f"/{quote(name, safe='')}" if name else ""
-        return f"/apis/{GROUP}/{VERSION}{scope}/{self.plural}{tail}"
+        return f"/apis/{self.group}/{VERSION}{scope}/{self.plural}{tail}"
 
 
 GIT_SOURCE: Final = Kind("GitSource", "gitsources", ("gitsource", "gitsources", "gsrc", "source"))
 SYNC: Final = Kind("Sync", "syncs", ("sync", "syncs", "gsync"))
+IOSXE_CONFIG: Final = Kind("IOSXEConfig", "iosxeconfigs", ("iosxeconfig", "iosxeconfigs", "iosxecfg"), CONFIG_GROUP)
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,16 +55,17 @@ class Named:
         return self.kind.path(self.namespace, self.name)
 
 
-def parse_named(text: str, *, namespace: str) -> Named:
+def parse_named(text: str, *, namespace: str, kinds: tuple[Kind, ...] = (GIT_SOURCE, SYNC)) -> Named:
     """From `<kind>/<name>`.
 
     Raises:
         Refused: another form, an unknown kind, a name that no object can have, or no namespace.
     """
     word, _, name = text.partition("/")
-    kind = next((kind for kind in (GIT_SOURCE, SYNC) if word.lower() in kind.words), None)
+    kind = next((kind for kind in kinds if word.lower() in kind.words), None)
     if kind is None or not name or "/" in name:
-        raise Refused(f"{text!r} is not <kind>/<name>", code=ErrorCode.USAGE, hint="write gsrc/<name> or gsync/<name>")
+        forms = " or ".join(f"{kind.words[2]}/<name>" for kind in kinds)
+        raise Refused(f"{text!r} is not <kind>/<name>", code=ErrorCode.USAGE, hint=f"write {forms}")
     require_namespace(namespace)
     return Named(kind, namespace, checked_name(name))
 

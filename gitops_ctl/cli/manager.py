@@ -19,13 +19,12 @@ import click
 
 import gitops_ctl.cli.rollout.rules
 import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
-from gitops_ctl.api.compat import require_fields
-from gitops_ctl.api.crd import crd_of
-from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.cli.definitions import require_definitions
 from gitops_ctl.cli.deviceoptions import device_options
+from gitops_ctl.cli.iosxe.wiring import build_config_controller
 from gitops_ctl.cli.leading import lead
-from gitops_ctl.cli.measure import MeasuredGit, measure_rollouts, measure_scheduling, refresher
+from gitops_ctl.cli.measure import MeasuredGit, measure_configs, measure_rollouts, measure_scheduling, refresher
 from gitops_ctl.cli.pullcheck import pull_child
 from gitops_ctl.cli.revisions import RevisionReader
 from gitops_ctl.cli.rollout.fleet import ManagedFleet
@@ -37,8 +36,8 @@ from gitops_ctl.cni.proposals_reading import ProposalDesk
 from gitops_ctl.cni.room import Options as SwitchOptions
 from gitops_ctl.cni.room import SwitchRoom
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, NotFound
-from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.core.memory import forbid_core_dumps
 from gitops_ctl.core.process import asked_to_end, replica_identity
 from gitops_ctl.documents.index import DocumentCache
@@ -49,6 +48,7 @@ from gitops_ctl.forge.room import Options as ProposalOptions
 from gitops_ctl.forge.room import ProposalRoom
 from gitops_ctl.git.repository import CloneCache
 from gitops_ctl.git.transport import ChildTransport
+from gitops_ctl.iosxe.controller import ConfigController
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.events import EventKind, EventRecorder
 from gitops_ctl.kube.informer import Timing
@@ -251,13 +251,14 @@ class Rooms:
     scheduling: SchedulingRoom | None
     devices: TopologyRoom | None
     rollouts: RolloutRoom | None
+    configs: ConfigController | None
     http: HttpxClient
 
     @property
     def running(self) -> tuple[Room, ...]:
         """Every room that this process has."""
         rooms = (self.sources, self.syncs, self.proposals, self.switches, self.tellings)
-        chosen = (self.scheduling, self.devices, self.rollouts)
+        chosen = (self.scheduling, self.devices, self.rollouts, self.configs)
         return (*rooms, *(room for room in chosen if room is not None))
 
     def drains(self) -> Mapping[str, float | None]:
@@ -304,8 +305,7 @@ def make_rooms(  # noqa: PLR0913  what a process may choose
         http=http,
         options=SourceOptions(allow_file=allow_file, require=require, namespace=namespace, timing=timing),
     )
-    emit = partial(_emit, events)
-    reader = RevisionReader(documents, clones=clones)
+    emit, reader = partial(_emit, events), RevisionReader(documents, clones=clones)
     syncs = SyncRoom(
         client,
         revisions=revisions,
@@ -328,7 +328,8 @@ def make_rooms(  # noqa: PLR0913  what a process may choose
     schedules = schedule(client, scheduling, emit=partial(emit, action="Schedule"), require=require, timing=timing)
     managed = inventory(client, devices, emit=partial(emit, action="Project"), require=require, timing=timing)
     campaigns = campaign_room(client, managed, revisions=revisions, read=reader, emit=emit, waits=rollouts)
-    return Rooms(sources, syncs, proposals, switches, tellings, schedules, managed, campaigns, http)
+    configs = build_config_controller(client, managed, revisions=revisions, read=reader, emit=emit, namespace=namespace)
+    return Rooms(sources, syncs, proposals, switches, tellings, schedules, managed, campaigns, configs, http)
 
 
 def switch_room(
@@ -397,26 +398,6 @@ def _emit(
     events.emit(tree, type=kind, reason=reason, action=action, note=note)
 
 
-async def require_definitions(client: KubeClient) -> None:
-    """Check that the cluster's definitions of our kinds have every field of this release.
-
-    Raises:
-        BlockedError: one is missing.  Refused: one lacks a field.
-    """
-    for kind in ALL_KINDS:
-        needed = crd_of(kind)
-        name = text_at(needed, "metadata", "name")
-        try:
-            served = await client.get(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
-        except NotFound as error:
-            raise BlockedError(
-                "the definition is not installed",
-                code=ErrorCode.CRD_OUTDATED,
-                subject=f"CustomResourceDefinition/{name}",
-            ) from error
-        require_fields(served, needed=needed)
-
-
 async def run_rooms(rooms: Rooms, *, until: Iterable["asyncio.Task[Any]"]) -> None:
     """Run all rooms until one of `until` ends, then let their passes finish; cancelling this cancels the passes."""
     running = [asyncio.create_task(room.run(), name=type(room).__name__) for room in rooms.running]
@@ -447,6 +428,7 @@ def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: Kube
             **(rooms.scheduling.queues if rooms.scheduling is not None else {}),
             **(rooms.devices.queues if rooms.devices is not None else {}),
             **({"iosxesoftwarerollout": rooms.rollouts.queue} if rooms.rollouts is not None else {}),
+            **({"iosxeconfig": rooms.configs.queue} if rooms.configs is not None else {}),
         }
         if rooms.devices is not None:
             metrics.projections.read = rooms.devices.passes
@@ -454,6 +436,8 @@ def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: Kube
             measure_scheduling(metrics, rooms.scheduling)
         if rooms.rollouts is not None:
             measure_rollouts(metrics, rooms.rollouts.controller)
+        if rooms.configs is not None:
+            measure_configs(metrics, rooms.configs)
         apps["metrics"] = (
             metrics_app(
                 metrics, refresh=refresher(metrics, queues=queues, syncs=rooms.syncs.syncs, drains=rooms.drains)

@@ -13,6 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.forge.desk import Git
 from gitops_ctl.git.pushing import Pushed, PushRequest
 from gitops_ctl.git.transport import Fetched, FetchRequest, RemoteTip
+from gitops_ctl.iosxe.controller import ConfigController
 from gitops_ctl.kube.asyncqueue import AsyncQueue
 from gitops_ctl.rollout.controller import RolloutController
 from gitops_ctl.scheduling.room import SchedulingRoom
@@ -112,3 +113,9 @@ def measure_rollouts(metrics: Metrics, controller: RolloutController) -> None:
     metrics.admission_waits.read = lambda: counts.waits
     metrics.ledger_reservations.set_function(lambda: controller.ledger_size.reservations)
     metrics.ledger_bytes.set_function(lambda: controller.ledger_size.size)
+
+
+def measure_configs(metrics: Metrics, controller: ConfigController) -> None:
+    """Export the numbers of IOSXEConfigs by phase and by the reason of their grant."""
+    metrics.config_phases.read = controller.count_phases
+    metrics.config_grants.read = controller.count_grants

@@ -15,6 +15,7 @@ import click
 
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.events import newest_events
+from gitops_ctl.cli.iosxe.status import list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.cli.output import API_VERSION, say
 from gitops_ctl.cli.rollout.report import rollouts_html
@@ -52,6 +53,7 @@ dt{opacity:.75}dd{margin:0;overflow-wrap:anywhere}.badge{color:#fff;border-radiu
 <h2>Sources</h2>$sources
 <h2>Syncs</h2>$syncs
 $switches
+$configurations
 $rollouts
 $scheduling
 <h2>Events, newest first</h2>$events
@@ -66,7 +68,7 @@ $scheduling
 )
 @cluster_options
 def report(*, file: Path | None, kubeconfig: Path | None, context: str | None, namespace: str) -> None:
-    """Write a self-contained HTML page of sources, syncs, what was refused or held and why, drift, proposals, rollouts with their timeline, and events."""
+    """Write a self-contained HTML page of sources, syncs, what was refused or held and why, drift, proposals, device configurations, rollouts with their timeline, and events."""
     page = page_of(run_async(_state(Target(kubeconfig, context, namespace))))
     if file is None:
         say(*page.splitlines())
@@ -99,6 +101,7 @@ async def state_of(client: "KubeClient", *, namespace: str) -> JsonObject:
         "sources": [_source(tree) for tree in sources],
         "syncs": [_sync(tree) for tree in syncs],
         "switches": await switch_summaries(client, namespace=namespace),
+        "configurations": await list_config_summaries(client, namespace=namespace),
         "rollouts": await rollout_summaries(client, namespace=namespace),
         "scheduling": [] if namespace else await topology_summaries(client),
         "events": await newest_events(client, namespace=namespace, limit=_EVENTS),
@@ -157,6 +160,7 @@ def page_of(state: JsonObject) -> str:
         sources="".join(map(_source_section, sources)) or "<p>There is none.</p>",
         syncs="".join(map(_sync_section, syncs)) or "<p>There is none.</p>",
         switches=_summaries("Proposals and switches", objects_at(state, "switches")),
+        configurations=_summaries("Device configurations", objects_at(state, "configurations")),
         rollouts=rollouts_html(objects_at(state, "rollouts"), generated=text_at(state, "generated")),
         scheduling=_summaries("Scheduling", objects_at(state, "scheduling")),
         events=_table(("time", "type", "reason", "object", "note", "count"), events) or "<p>There is none.</p>",

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Final
 
 from prometheus_client import CollectorRegistry, Gauge, Histogram, generate_latest
-from prometheus_client.core import CounterMetricFamily
+from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 SECONDS: Final = (0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300)
@@ -45,6 +45,7 @@ class Metrics:
             "1 while Kueue serves no version that plans can be made for: nothing is planned.",
         )
         self._count_devices(gauge)
+        self._count_configs()
         self._time()
 
     def _count_devices(self, gauge: Callable[..., Gauge]) -> None:
@@ -78,6 +79,20 @@ class Metrics:
         self.ledger_bytes = gauge(
             "cisco_vk_topology_rollout_ledger_serialized_bytes", "Bytes of the ledger when it was seen last."
         )
+
+    def _count_configs(self) -> None:
+        """Device configuration."""
+        self.config_phases = Counted(
+            "gitops_ctl_iosxe_configs", "IOSXEConfigs by their phase.", label="phase", family=GaugeMetricFamily
+        )
+        self.config_grants = Counted(
+            "gitops_ctl_iosxe_config_grants",
+            "IOSXEConfigs by the reason for which a write is or is not granted.",
+            label="reason",
+            family=GaugeMetricFamily,
+        )
+        for counted in (self.config_phases, self.config_grants):
+            self.registry.register(counted)
 
     def _time(self) -> None:
         """How long something takes."""
@@ -118,12 +133,19 @@ class Requests(Collector):
 class Counted(Collector):
     """What a room counts already; `read` is set by whoever makes the room, and gives the counts by the value of the label."""
 
-    def __init__(self, name: str, text: str, *, label: str) -> None:
-        self._name, self._text, self._label = name, text, label
+    def __init__(
+        self,
+        name: str,
+        text: str,
+        *,
+        label: str,
+        family: type[CounterMetricFamily | GaugeMetricFamily] = CounterMetricFamily,
+    ) -> None:
+        self._name, self._text, self._label, self._family = name, text, label, family
         self.read: Callable[[], Mapping[str, int]] = dict
 
-    def collect(self) -> Iterator[CounterMetricFamily]:
-        family = CounterMetricFamily(self._name, self._text, labels=[self._label])
+    def collect(self) -> Iterator[CounterMetricFamily | GaugeMetricFamily]:
+        family = self._family(self._name, self._text, labels=[self._label])
         for value, count in sorted(self.read().items()):
             family.add_metric([value], count)
         yield family

@@ -19,12 +19,13 @@ from gitops_ctl.documents.loader import load
 from gitops_ctl.fleet import names
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.topology.merge import covers
-from gitops_ctl.topology.worker_rights import WORKER_RIGHTS, role_problem
+from gitops_ctl.topology.worker_rights import WORKER_RIGHTS, allows_configuration, role_problem
 from gitops_ctl.topology.workers_plan import ROLE_PREFIX
 
 _GROUP: Final = "/apis/admissionregistration.k8s.io/v1"
 _POLICY: Final = "ValidatingAdmissionPolicy"
-_PREFIXES: Final = ("device-", "rollout-")
+_PREFIXES: Final = ("config-", "device-", "rollout-")
+_CONFIG_POLICY: Final = "gitops-ctl-config-status"
 _NAME: Final = "gitops-ctl-admission-probe"
 _IN_NAMESPACES: Final = frozenset({"gitops-ctl-device-accounts", "gitops-ctl-device-workloads"})
 """Policies about kinds of everybody: in force only in the namespaces that are named for workers."""
@@ -100,17 +101,21 @@ async def prove_policies(client: KubeClient, namespace: str) -> None:
         TransientError: nobody knows yet.
     """
     await prove_refusals(client, probes(namespace))
+    is_configuring = False
+    for name in WORKER_RIGHTS:
+        role = await client.find(f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{ROLE_PREFIX}{name}")
+        if why := role_problem(role, name):
+            raise _unproven(f"{ROLE_PREFIX}{name}", why, kind="ClusterRole")
+        is_configuring |= allows_configuration(role or {})
     for name, wanted in (await asyncio.to_thread(shipped_policies)).items():
+        if name == _CONFIG_POLICY and not is_configuring:
+            continue  # with the roles of an earlier release no worker can see an IOSXEConfig
         policy = await client.find(f"{_GROUP}/validatingadmissionpolicies/{name}")
         binding = await client.find(f"{_GROUP}/validatingadmissionpolicybindings/{name}")
         if name in _IN_NAMESPACES and policy is None and binding is None:
             continue  # no namespace is named for workers, so none is made
         if why := policy_problem(policy, wanted) or binding_problem(binding, wanted, namespace=namespace):
             raise _unproven(name, why)
-    for name in WORKER_RIGHTS:
-        role = await client.find(f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{ROLE_PREFIX}{name}")
-        if why := role_problem(role, name):
-            raise _unproven(f"{ROLE_PREFIX}{name}", why, kind="ClusterRole")
 
 
 async def prove_refusals(client: KubeClient, found: Iterable[Probe]) -> None:

@@ -87,6 +87,8 @@ class Caches:
         self.leaves: Informer[SeenLeaf] = Informer(client, LEAF, trim=seen_leaf, timing=timing)
         self.leaves.cache.add_index(BY_DEVICE, lambda _key, leaf: [str(leaf.device)])
         self.secrets: dict[str, Informer[str]] = {}
+        self.list_config_secrets: Callable[[str], Iterable[str] | None] = lambda _namespace: ()
+        """Returns the Secrets that a namespace's IOSXEConfigs may use, or None while unknown; set by the manager."""
         self._secret_handlers: list[Callable[[Change[str]], None]] = []
 
     @property

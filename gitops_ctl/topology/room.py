@@ -165,15 +165,16 @@ class TopologyRoom:
     def _look_at_devices(self) -> None:
         for key in list(self.caches.devices.cache):
             self.queues["ciscodevice"].add(key)
-            self._poke_workers(key.namespace)
+            self.poke_workers(key.namespace)
         for key in list(self.caches.accounts.cache):
-            self._poke_workers(key.namespace)
+            self.poke_workers(key.namespace)
 
     def _poke_policy(self) -> None:
         if self.policy is None:
             self.queues["fleetpolicy"].add(NamespacedName(self.options.namespace, self.options.policy))
 
-    def _poke_workers(self, namespace: str) -> None:
+    def poke_workers(self, namespace: str) -> None:
+        """Reconcile the workers of a namespace soon."""
         self.queues["deviceworkers"].add(NamespacedName(namespace, ""))
 
     # -- what wakes what -------------------------------------------------------------------------------------------
@@ -188,7 +189,7 @@ class TopologyRoom:
         caches.campaigns.add_handler(self._campaign_changed)
         for informer in (caches.pods, caches.deployments):
             informer.add_handler(self._worker_changed)
-        caches.accounts.add_handler(lambda change: self._poke_workers(change.key.namespace))
+        caches.accounts.add_handler(lambda change: self.poke_workers(change.key.namespace))
 
     def _connect_secrets(self, namespace: str, informer: Informer[str]) -> None:
         def changed(change: Change[str]) -> None:
@@ -209,7 +210,7 @@ class TopologyRoom:
         self.queues["ciscodevice"].add(change.key)
         if old is not None and new is not None and old.spec == new.spec:
             return
-        self._poke_workers(change.key.namespace)
+        self.poke_workers(change.key.namespace)
         # Whoever lost against this device may win now.
         for device in (one for one in (old, new) if one is not None):
             for key in self.caches.rival_keys(device.claim):
@@ -245,14 +246,14 @@ class TopologyRoom:
         for leaf in (one for one in (old, new) if one is not None):
             self.queues["ciscodevice"].add(leaf.device)
         if old is not None and old.is_claimed and not (new is not None and new.is_claimed):
-            self._poke_workers(change.key.namespace)
+            self.poke_workers(change.key.namespace)
 
     def _campaign_changed(self, change: Change[Campaign | None]) -> None:
         """Another limit of evidence, or other Secrets of image sources."""
         old, new = change.values
         if old == new:
             return
-        self._poke_workers(change.key.namespace)
+        self.poke_workers(change.key.namespace)
         limits = {one.policy_s if one is not None else 0 for one in (old, new)}
         # Stricter than the policy now: evidence of every device has to be younger, and nobody else tells them.
         is_strict = self.policy is not None and 0 < max(limits) < self.policy.health_freshness_s and len(limits) > 1
@@ -269,7 +270,7 @@ class TopologyRoom:
         old, new = change.values
         generations = [int_at(tree, "metadata", "generation") for tree in (old, new) if tree is not None]
         if len(generations) < 2 or generations[0] != generations[1]:
-            self._poke_workers(change.key.namespace)
+            self.poke_workers(change.key.namespace)
 
     @staticmethod
     def _queue(client: KubeClient, workers: int) -> AsyncQueue[NamespacedName]:

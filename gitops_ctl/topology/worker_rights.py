@@ -19,8 +19,18 @@ _NODES: Final = ("", "nodes")
 _GET: Final = frozenset({"get"})
 _READ: Final = frozenset({"get", "list", "watch"})
 _PATCH: Final = frozenset({"patch"})
+_CONFIG_STATUS: Final = ("config.cisco.vk", "iosxeconfigs/status")
+_CONFIG_RIGHTS: Final[Rights] = MappingProxyType(
+    {
+        ("config.cisco.vk", "iosxeconfigs"): _READ,
+        _CONFIG_STATUS: _PATCH,
+        ("events.k8s.io", "events"): frozenset({"create", "patch"}),
+    }
+)
+"""For device configuration. A role may lack them: an installation with the roles of an earlier release keeps running."""
 _SEEN: Final[Rights] = MappingProxyType(
     {
+        **_CONFIG_RIGHTS,
         _DEVICES: _READ,
         ("cisco.vk", "ciscodevices/status"): _PATCH,
         ("ops.cisco.vk", "iosxesoftwarerollouts"): frozenset({"list", "watch"}),
@@ -40,6 +50,11 @@ WORKER_RIGHTS: Final[Mapping[str, Rights]] = MappingProxyType(
     }
 )
 """By name of the role without its prefix."""
+
+
+def allows_configuration(role: JsonObject) -> bool:
+    """Return True if a cluster role lets a worker write the status of IOSXEConfigs."""
+    return any(_CONFIG_STATUS[1] in list_at(rule, "resources") for rule in objects_at(role, "rules"))
 
 
 def role_problem(live: JsonObject | None, name: str) -> str:
@@ -69,6 +84,7 @@ def role_problem(live: JsonObject | None, name: str) -> str:
     less = [
         f"{verb} {resource}"
         for key, verbs in wanted.items()
+        if key not in _CONFIG_RIGHTS
         for resource in key[1:]
         for verb in verbs - found.get(key, set())
     ]

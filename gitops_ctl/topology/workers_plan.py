@@ -65,7 +65,7 @@ class Tenant:
 
     Attributes:
         accounts: name of the account of each plane, which is the name of its Deployment too.
-        secrets: what the devices of the namespace, and image sources, name.
+        secrets: what the devices of the namespace, image sources and IOSXEConfigs name.
         lease_namespace: where the Leases of its devices are.
         freshness_s: how old evidence may be by the fleet policy, in seconds.
     """

@@ -38,11 +38,14 @@ class WorkersController:
             return None
         if not ports.caches.usable:
             return ports.options.resync_s
+        config_secrets = ports.caches.list_config_secrets(key.namespace)
+        if config_secrets is None:
+            return 1.0  # a Role written now would take these Secrets from the worker for a moment
         seen = ports.caches.devices.cache.items()
         devices = [device for found, device in seen if found.namespace == key.namespace]
         secrets = ports.caches.source_secrets(key.namespace)
         named = {name for device in devices for name in device.secrets}
-        tenant = tenant_of(policy, key.namespace, secrets={*secrets, *named})
+        tenant = tenant_of(policy, key.namespace, secrets={*secrets, *named, *config_secrets})
         wanted = wanted_objects(tenant, ports.options) if devices else no_objects(tenant, ports.options)
         network = tenant.accounts[Plane.NETWORK]
         for one in wanted:

@@ -11,10 +11,10 @@ from typing import Protocol
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.trust.changes import Change
 from gitops_ctl.trust.rulebook import PolicyRule, TrustPolicy
-from gitops_ctl.trust.verbs import CONSENT_KIND
+from gitops_ctl.trust.verbs import CONSENT_KIND, CONSENT_VERBS
 from gitops_ctl.trust.verdict import CommitRefused, Decision, Where
 
-FORGE_GATED = frozenset({"trust", "policy", "approve", "activate", "recover", "consent"})
+FORGE_GATED = frozenset({"trust", "policy", "approve", "activate", "recover", *CONSENT_VERBS})
 """Verbs that a forge's merge carries only when `merges.allowVerbs` lists them."""
 
 
@@ -132,7 +132,7 @@ def _members(policy: TrustPolicy, rule: PolicyRule) -> str:
 
 def _is_held_instead(change: Change) -> bool:
     """Whether a missing distinctness holds the object, not the commit: a consent may come before what it speaks about."""
-    return change.verb == "consent" and change.kind != CONSENT_KIND
+    return change.verb in CONSENT_VERBS and change.kind != CONSENT_KIND
 
 
 def _review_hint(view: View, rule: PolicyRule) -> str:
@@ -140,7 +140,7 @@ def _review_hint(view: View, rule: PolicyRule) -> str:
 
 
 def _consent_hint(change: Change, rule: PolicyRule) -> str:
-    if change.verb == "consent":
+    if change.verb in CONSENT_VERBS:
         return "no Consent agrees to a consent: only the reviewers of a merge at the forge reach this threshold"
     return (
         f"let another person of {', '.join(rule.roles)} first commit a Consent with verb {change.verb}, "

@@ -5,7 +5,7 @@ authorises something is read from Git, and what stands in the cluster is compare
 """
 
 import asyncio
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -32,6 +32,14 @@ class Owner:
     namespace: str
     source: str
     sync: str
+
+
+@dataclass(frozen=True, slots=True)
+class Marked:
+    """The UID of a live object and the Sync that its mark names."""
+
+    uid: str
+    owner: Owner | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -80,7 +88,40 @@ class DeclaredReader:
             return Declared(why=f"the Sync that its mark names {why}")
         return await self._in_source(NamespacedName(owner.namespace, owner.source), sync, tree)
 
-    async def _in_source(self, source: NamespacedName, sync: JsonObject, tree: JsonObject) -> Declared:
+    async def read_all(self, objects: Mapping[ObjectId, Marked]) -> dict[ObjectId, Declared]:
+        """Answer as `of` does for many objects, reading each Sync, its inventory and its documents once.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read; nothing is known then.
+        """
+        by_owner: dict[Owner | None, list[ObjectId]] = {}
+        for identity, marked in objects.items():
+            by_owner.setdefault(marked.owner, []).append(identity)
+        found = {identity: Declared(why=f"no Sync applied this {identity.kind}") for identity in by_owner.get(None, ())}
+        for owner, identities in by_owner.items():
+            if owner is not None:
+                found |= await self._read_owned(owner, {identity: objects[identity].uid for identity in identities})
+        return found
+
+    async def _read_owned(self, owner: Owner, uids: Mapping[ObjectId, str]) -> dict[ObjectId, Declared]:
+        sync = await self._client.find(f"{_API}/namespaces/{owner.namespace}/syncs/{owner.sync}") or EMPTY
+        if object_at(sync, "spec", "kubeConfigSecretRef"):
+            return dict.fromkeys(uids, Declared(why="the Sync that its mark names applies to another cluster"))
+        is_same_source = text_at(sync, "spec", "sourceRef", "name") == owner.source
+        listed = await self._find_listed(sync, uids) if is_same_source else ()
+        found = dict.fromkeys(uids, Declared(why="the Sync that its mark names does not have it"))
+        revision = self._find_revision(NamespacedName(owner.namespace, owner.source))
+        if isinstance(revision, Declared):
+            return found | dict.fromkeys(listed, revision)
+        try:
+            documents = await asyncio.to_thread(self._read, revision, text_at(sync, "spec", "path"))
+        except GitopsError as error:
+            return found | dict.fromkeys(listed, _describe_unreadable(revision, error))
+        target = text_at(sync, "spec", "targetNamespace")
+        return found | {one: _describe(declared(documents, one, target=target), revision, sync) for one in listed}
+
+    def _find_revision(self, source: NamespacedName) -> AcceptedRevision | Declared:
+        """Return the revision that may authorise something, or the reason why there is none."""
         revision = self._revisions.get(source)
         if revision is None:
             return Declared(why=self._revisions.state(source))
@@ -88,13 +129,16 @@ class DeclaredReader:
             return Declared(why=f"{source} has no trust")
         if not revision.effects_allowed:
             return Declared(revision=revision, why="the accepted commit itself is refused now")
+        return revision
+
+    async def _in_source(self, source: NamespacedName, sync: JsonObject, tree: JsonObject) -> Declared:
+        revision = self._find_revision(source)
+        if isinstance(revision, Declared):
+            return revision
         try:
-            document = await self._document(revision, sync, tree)
+            return _describe(await self._document(revision, sync, tree), revision, sync)
         except GitopsError as error:
-            return Declared(revision=revision, why=f"the accepted revision cannot be read: {error.message}")
-        if document is None:
-            return Declared(revision=revision, why=f"the accepted revision {revision.commit[:12]} does not declare it")
-        return Declared(document, revision, sync)
+            return _describe_unreadable(revision, error)
 
     async def _document(self, revision: AcceptedRevision, sync: JsonObject, tree: JsonObject) -> Document | None:
         path, target = text_at(sync, "spec", "path"), text_at(sync, "spec", "targetNamespace")
@@ -111,22 +155,38 @@ class DeclaredReader:
         """Why a Sync does not stand behind the object; empty when it does."""
         if object_at(sync, "spec", "kubeConfigSecretRef"):
             return "applies to another cluster"
-        is_its = text_at(sync, "spec", "sourceRef", "name") == owner.source and await self._is_listed(tree, sync)
+        uids = {ObjectId.of(tree): text_at(tree, "metadata", "uid")}
+        is_its = text_at(sync, "spec", "sourceRef", "name") == owner.source and await self._find_listed(sync, uids)
         return "" if is_its else "does not have it"
 
-    async def _is_listed(self, tree: JsonObject, sync: JsonObject) -> bool:
-        """Whether the inventory of the Sync has the object: a mark alone can be written by anybody who may edit it."""
-        uid, sync_uid = text_at(tree, "metadata", "uid"), text_at(sync, "metadata", "uid")
-        if not sync_uid or (uid, sync_uid) in self._listed:
-            return bool(sync_uid)
+    async def _find_listed(self, sync: JsonObject, uids: Mapping[ObjectId, str]) -> Sequence[ObjectId]:
+        """Return the objects that the Sync's inventory has: a mark alone can be written by anybody who may edit it."""
+        sync_uid = text_at(sync, "metadata", "uid")
         name, namespace = text_at(sync, "metadata", "name"), text_at(sync, "metadata", "namespace")
+        missing = {identity for identity, uid in uids.items() if (uid, sync_uid) not in self._listed}
         number = 0
-        while shard := await self._client.find(f"{_API}/namespaces/{namespace}/inventories/{name}-{number}"):
-            if text_at(shard, "spec", "owner", "uid") == sync_uid and _lists(shard, tree):
-                self._listed.add((uid, sync_uid))
-                return True
+        while missing and sync_uid:
+            shard = await self._client.find(f"{_API}/namespaces/{namespace}/inventories/{name}-{number}")
+            if not shard:
+                break
+            is_its = text_at(shard, "spec", "owner", "uid") == sync_uid
+            for entry in objects_at(shard, "spec", "entries") if is_its else ():
+                identity = ObjectId(*(text_at(entry, part) for part in ("group", "kind", "namespace", "name")))
+                if identity in missing and text_at(entry, "uid") in ("", uids[identity]):
+                    missing.remove(identity)
+                    self._listed.add((uids[identity], sync_uid))
             number += 1
-        return False
+        return [identity for identity in uids if identity not in missing]
+
+
+def _describe(document: Document | None, revision: AcceptedRevision, sync: JsonObject) -> Declared:
+    if document is None:
+        return Declared(revision=revision, why=f"the accepted revision {revision.commit[:12]} does not declare it")
+    return Declared(document, revision, sync)
+
+
+def _describe_unreadable(revision: AcceptedRevision, error: GitopsError) -> Declared:
+    return Declared(revision=revision, why=f"the accepted revision cannot be read: {error.message}")
 
 
 def owner_of(tree: JsonObject) -> Owner | None:
@@ -143,18 +203,6 @@ def declared(found: DocumentSet, wanted: ObjectId, *, target: str) -> Document |
     """The document of an object: it may leave out the namespace that the Sync gives it."""
     bare = ObjectId(wanted.group, wanted.kind, "", wanted.name)
     return found.by_id.get(wanted) or (found.by_id.get(bare) if wanted.namespace == target else None)
-
-
-def _lists(shard: JsonObject, tree: JsonObject) -> bool:
-    identity, uid = ObjectId.of(tree), text_at(tree, "metadata", "uid")
-    return any(
-        text_at(entry, "group") == identity.group
-        and text_at(entry, "kind") == identity.kind
-        and text_at(entry, "namespace") == identity.namespace
-        and text_at(entry, "name") == identity.name
-        and text_at(entry, "uid") in ("", uid)
-        for entry in objects_at(shard, "spec", "entries")
-    )
 
 
 def held_by(sync: JsonObject, tree: JsonObject) -> str:

@@ -13,13 +13,14 @@ from gitops_ctl.documents.loader import Document, Place
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, judge_at
 from gitops_ctl.trust.changes import BlobDocuments, Change
+from gitops_ctl.trust.file_history import FileHistory
 from gitops_ctl.trust.introducers import Introducers
 from gitops_ctl.trust.judge import Judge
 from gitops_ctl.trust.lines import Lines
 from gitops_ctl.trust.policies import Policies
 from gitops_ctl.trust.provenance import Introduced, Provenance
 from gitops_ctl.trust.rulebook import TrustPolicy
-from gitops_ctl.trust.verbs import consented_fields, followed_fields
+from gitops_ctl.trust.verbs import CONSENT_VERBS, SPEC, consented_fields, followed_fields
 
 
 def provenance_of(
@@ -51,7 +52,7 @@ def provenance_of(
     builder = _Builder(store, judge=judge, lines=lines, blobs=blobs, newest=newest)
     for document in documents:
         builder.add(document, commit=commit)
-    return Provenance(builder.fields, builder.void, frozenset(builder.lost))
+    return Provenance(builder.fields, builder.void, frozenset(builder.lost), request.root.commit)
 
 
 def last_change(store: ObjectStore, *, request: RangeRequest, document: Document, cache: VerdictCache) -> str | None:
@@ -89,6 +90,7 @@ class _Builder:
         self._lines = lines
         self._newest = newest
         self._looks = Introducers(store, documents=blobs, lines=lines, policies=judge.policies)
+        self._history = FileHistory(store, lines)
 
     def add(self, document: Document, *, commit: str) -> None:
         wanted = followed_fields(document.tree, kind=document.id.group_kind)
@@ -99,18 +101,21 @@ class _Builder:
             else:
                 self.fields[(document.place, pointer)] = found
         for verb, pointer in wanted:
-            introduced = self.fields.get((document.place, pointer)) if verb == "consent" else None
+            introduced = self.fields.get((document.place, pointer)) if verb in CONSENT_VERBS else None
             if introduced is not None and (reason := self._why_void(document, pointer, by=introduced)):
                 del self.fields[(document.place, pointer)]
                 self.void[(document.place, pointer)] = reason
 
     def _introduced(self, document: Document, *, verb: str, pointer: str, commit: str) -> Introduced | str:
         """Who introduced the value, or why nobody did."""
+        if pointer == SPEC:
+            # One spec per device is followed: a walk through history for each would cost devices times commits.
+            commit = self._history.find_last_change(document.file)
         found = self._looks.at_field(document.id, pointer, path=document.file, commit=commit)
         if found is None:
             return "it stands there since the pinned root, so nobody introduced it"
         origin, path = found
-        if verb == "consent" and path.rpartition("/")[0] != document.file.rpartition("/")[0]:
+        if verb in CONSENT_VERBS and path.rpartition("/")[0] != document.file.rpartition("/")[0]:
             # The same identity in another folder may be another object, of another cluster.
             return f"it was given in {origin} for {path}, in another folder: take it out, and write it again in a later commit"
         line = self._lines.line_of(origin)
@@ -135,17 +140,17 @@ class _Builder:
         """Why a consent does not count by the newest policy; empty when it does."""
         kind = document.gvk.group_kind
         policy = self._newest
-        rule = policy.rule_for(path=document.file, verb="consent", kind=kind) if policy is not None else None
+        rule = policy.rule_for(path=document.file, verb=by.verb, kind=kind) if policy is not None else None
         if policy is None or rule is None:
-            return f"the policy gives the verb consent to nobody any more; {by.person} introduced it in {by.commit}"
+            return f"the policy gives the verb {by.verb} to nobody any more; {by.person} introduced it in {by.commit}"
         if not policy.holds_role(by.person, rule.roles):
             return f"{by.person}, who introduced it in {by.commit}, holds no role of {rule} any more"
         counted = [person for person in by.judged if policy.holds_role(person, rule.roles)]
         if len(counted) < rule.threshold:
             return f"{rule} needs {rule.threshold} persons, and behind {by.commit} it counts {', '.join(counted)}"
-        if not rule.is_distinct("consent"):
+        if not rule.is_distinct(by.verb):
             return ""
-        for field in consented_fields(kind, pointer):
+        for field in consented_fields(kind, pointer, verb=by.verb):
             authors = self._authors(document, field)
             if not authors or by.person in authors:
                 who = by.person if authors else "nobody since the pinned root"

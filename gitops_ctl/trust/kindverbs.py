@@ -4,7 +4,7 @@ Pure data about group-kinds: a rule of a trust policy can name a kind before a c
 history must give the same verbs.  Three rules hold for every kind here:
   * a field with a verb of its own is compared by itself, so that it never hides in an `edit`, at creation neither;
   * what no row names is `edit`;
-  * taking a field away needs the verb of the field, consent annotations excepted, whose removal is `edit`.
+  * taking a field away needs the verb of the field, consent annotations and opt-ins excepted, whose removal is `edit`.
 """
 
 from collections.abc import Iterator
@@ -14,6 +14,7 @@ from typing import Final
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, object_at
 from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.trust.config_verbs import register_config_verbs
 from gitops_ctl.trust.verbs import WHOLE, Fields, register_verbs, same, value_at
 
 TALOS_CLUSTER: Final = GroupKind("ichor.maesh.dev", "TalosCluster")
@@ -133,6 +134,7 @@ CONTROLLER_VERBS: Final = ByField(
 QUEUE_VERBS: Final = ByAnnotation(_annotations("gitops-ctl.dev/allow-drain", "gitops-ctl.dev/drain-window"))
 
 _IDENTITY: Final = ("/spec/physicalIdentity", "/spec/nodeName", "/spec/driver")
+_UNCONFIRMED: Final = "/spec/allowUnconfirmedWrites"
 _LEGACY_TOPOLOGY: Final = ("/spec/labels", "/spec/region", "/spec/zone")
 _ADOPTION: Final = _annotations(
     *(
@@ -143,13 +145,19 @@ _ADOPTION: Final = _annotations(
 
 
 def device_verbs(old: JsonObject | None, new: JsonObject | None) -> Fields:
-    """`topology` for identity, protected labels and adoption; a new device is an identity in any case."""
+    """`topology` for identity, protected labels and adoption; a new device is an identity in any case.
+
+    `unconfirmed` for opting in to writes that the device cannot roll back; opting out is `edit`.
+    """
     if new is None:
         return {}
     pointers = ["/metadata/name"] if old is None else []
     candidates = (*_IDENTITY, *_LEGACY_TOPOLOGY, *_ADOPTION, *_protected_labels(old, new))
     pointers += [each for each in candidates if not same(value_at(old, each), value_at(new, each))]
-    return {"topology": tuple(pointers)} if pointers else {}
+    verbs = {"topology": tuple(pointers)} if pointers else {}
+    if value_at(new, _UNCONFIRMED) is True and value_at(old, _UNCONFIRMED) is not True:
+        verbs["unconfirmed"] = (_UNCONFIRMED,)
+    return verbs
 
 
 def _protected_labels(*trees: JsonObject | None) -> Iterator[str]:
@@ -194,6 +202,7 @@ def register_kinds() -> None:
         fields=ROLLOUT_VERBS.fields,
     )
     register_verbs(DEVICE, device_verbs)
+    register_config_verbs()
     register_verbs(NETWORK_CONTROLLER, CONTROLLER_VERBS, fields=CONTROLLER_VERBS.fields)
     register_verbs(TOPOLOGY_SOURCE, SOURCE_VERBS, fields=SOURCE_VERBS.fields)
     register_verbs(CLUSTER_QUEUE, QUEUE_VERBS, fields=QUEUE_VERBS.fields)

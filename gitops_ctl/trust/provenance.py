@@ -46,11 +46,13 @@ class Provenance:
         fields: (document, JSON pointer) of authorising fields, and of what they authorise, to who introduced the value.
         void: (document, JSON pointer) of values that stand in Git and authorise nothing, to the reason; not in `fields`.
         lost: those of `void` whose introducer signed with a key, or in a commit, that no longer counts.
+        root: the pinned root.
     """
 
     fields: Mapping[tuple[Place, str], Introduced] = field(default_factory=dict)
     void: Mapping[tuple[Place, str], str] = field(default_factory=dict)
     lost: frozenset[tuple[Place, str]] = frozenset()
+    root: str = field(default="", compare=False)
 
     def of(self, place: Place, pointer: str) -> Introduced | None:
         """Who introduced the present value at a JSON pointer of a document; None when it authorises nothing."""

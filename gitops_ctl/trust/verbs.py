@@ -26,6 +26,9 @@ For a document that goes, the answer is complete; an empty one means `delete`.
 """
 
 WHOLE = ""
+SPEC = "/spec"
+CONSENT_VERBS = frozenset({"consent", "mass-removal", "management-change"})
+"""Verbs of consent annotations. Such a consent counts only while the newest policy still gives its verb to its signer."""
 CONSENT_KIND = GroupKind(GROUP, "Consent")
 _POLICY_KIND = GroupKind(GROUP, "TrustPolicy")
 _SYNC_KIND = GroupKind(GROUP, "Sync")
@@ -108,7 +111,7 @@ def authorised_fields(kind: GroupKind | None, verb: str) -> tuple[str, ...] | No
     """Fields whose introducers are the authors for the verb; None: the signer of the change is its author."""
     taught = _REGISTRY.get(kind) if kind is not None else None
     found = taught.authorises.get(verb) if taught is not None else None
-    return ("/spec",) if found is None and verb == "consent" else found
+    return (SPEC,) if found is None and verb == "consent" else found
 
 
 def verb_of_field(kind: GroupKind, pointer: str) -> str:
@@ -118,10 +121,10 @@ def verb_of_field(kind: GroupKind, pointer: str) -> str:
     return next((verb for verb, place in named if place == pointer), "edit")
 
 
-def consented_fields(kind: GroupKind, pointer: str) -> tuple[str, ...]:
+def consented_fields(kind: GroupKind, pointer: str, *, verb: str) -> tuple[str, ...]:
     """Fields that the consent at a pointer speaks about; those of every kind are about the whole spec."""
     everywhere = any(pointer == each for _, each in _consent_pointers(kind))
-    return ("/spec",) if everywhere else authorised_fields(kind, "consent") or ()
+    return (SPEC,) if everywhere else authorised_fields(kind, verb) or ()
 
 
 def authorising_fields(tree: JsonObject, *, kind: GroupKind | None = None) -> tuple[tuple[str, str], ...]:

@@ -79,6 +79,8 @@ class Site:
         for tree in of_the_manager(chart_objects({"managedTopology": values})):
             if tree in always and tree["metadata"]["name"] != "gitops-ctl-manager":
                 continue
+            if tree["metadata"]["name"] == "gitops-ctl-device-configuration":
+                continue  # a rollout has to do without it
             own: Any = json.loads(json.dumps(tree))
             scope = ""
             if own["metadata"].get("namespace") in (SYSTEM_NAMESPACE, self.namespace):

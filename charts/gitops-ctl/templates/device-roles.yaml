@@ -38,6 +38,9 @@ rules:
   (merge (dict "verbs" (list "list" "watch")) $rollouts)
   (dict "apiGroups" (list "ops.cisco.vk") "resources" (list "iosxesoftwareupgrades") "verbs" $read)
   (dict "apiGroups" (list "cisco.vk") "resources" (list "ciscodevices/status") "verbs" (list "patch"))
+  (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxeconfigs") "verbs" $read)
+  (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxeconfigs/status") "verbs" (list "patch"))
+  (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
 }}
 {{- $workers := dict
   "app-hosting-read-only" (list $nodes)

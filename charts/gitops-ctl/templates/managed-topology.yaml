@@ -17,6 +17,40 @@ metadata:
     topology.cisco.vk/managed-ledger: "true"
     # What is reserved outlives this release; the manager writes it, and nobody else.
     helm.sh/resource-policy: keep
+{{- if $topology.createFleetPolicy }}
+---
+# The smallest fleet policy: devices with the label topology.cisco.vk/managed: "true" get their workers, and are changed one at a time.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {{ $topology.fleetPolicy | quote }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" . | nindent 4 }}
+    app.kubernetes.io/component: topology-policy
+  annotations:
+    topology.cisco.vk/managed-policy: "true"
+    topology.cisco.vk/admission-policy-prefix: gitops-ctl
+    topology.cisco.vk/app-hosting-service-account: {{ $topology.workerAccounts.appHosting | quote }}
+    topology.cisco.vk/network-management-service-account: {{ $topology.workerAccounts.networkManagement | quote }}
+    topology.cisco.vk/config-lease-namespace: ""
+    # The ledger is bound to this object, and a policy from Git may take it over later.
+    helm.sh/resource-policy: keep
+data:
+  policy.json: |
+    {
+      "version": "v1",
+      "appHostingServiceAccountName": {{ toJson $topology.workerAccounts.appHosting }},
+      "networkManagementServiceAccountName": {{ toJson $topology.workerAccounts.networkManagement }},
+      "fleetSelector": {"matchLabels": {"topology.cisco.vk/managed": "true"}},
+      "requiredTopologyKeys": ["topology.cisco.vk/managed"],
+      "projectedTopologyKeys": [],
+      "globalMaxConcurrentTransfers": 1,
+      "globalMaxUnavailable": 1,
+      "healthFreshnessSeconds": 300,
+      "ledgerName": {{ toJson $topology.ledger }}
+    }
+{{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -130,6 +164,37 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: gitops-ctl-software-rollouts
+subjects:
+  - kind: ServiceAccount
+    name: {{ include "gitops-ctl.manager" . }}
+    namespace: {{ .Release.Namespace | quote }}
+---
+# Configuration of these devices.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-ctl-device-configuration
+  labels:
+    {{- include "gitops-ctl.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [config.cisco.vk]
+    resources: [iosxeconfigs]
+    verbs: [list, watch]
+  - apiGroups: [config.cisco.vk]
+    resources: [iosxeconfigs/status]
+    # The grant; admission refuses the manager every other member.
+    verbs: [patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: gitops-ctl-device-configuration
+  labels:
+    {{- include "gitops-ctl.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: gitops-ctl-device-configuration
 subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}

@@ -18,7 +18,8 @@ from gitops_ctl.api.kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.model import Model, Transition
 from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
 
-MAX_CLI_BLOCK_LENGTH: Final = 64 * 1024
+MAX_CLI_BLOCK_LENGTH: Final = 60_000
+"""The limit of the device's `config-ios-cli-rpc`."""
 
 CONFIG_SECRET_TYPE: Final = f"{CONFIG_GROUP}/secret"
 """The only type of Secret that `secretRefs` may name. A Secret's type is immutable, so no existing Secret can acquire it."""

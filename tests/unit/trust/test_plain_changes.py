@@ -159,6 +159,7 @@ OWN_VERBS = {
     "TalosCluster.ichor.maesh.dev": ("control", {"spec": {"cni": {"operation": {"resume": "1"}}}}),
     "IOSXESoftwareRollout.ops.cisco.vk": ("plan", {}),
     "CiscoDevice.cisco.vk": ("topology", {}),
+    "IOSXEConfig.config.cisco.vk": ("enforce", {"spec": {"driftPolicy": "revert"}}),
     "NetworkController.cisco.vk": ("endpoint", {"spec": {"endpoint": "https://controller.example.net"}}),
     "TopologySource.worker.gpustack.ai": ("endpoint", {"spec": {"webhook": {"url": "https://source.example.net"}}}),
     "ClusterQueue.kueue.x-k8s.io": ("consent", {"metadata": {"annotations": {"gitops-ctl.dev/allow-drain": "1"}}}),

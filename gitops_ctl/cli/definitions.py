@@ -1,0 +1,39 @@
+"""Checks that the cluster's CustomResourceDefinitions have every field of this release."""
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.compat import require_fields
+from gitops_ctl.api.crd import crd_of
+from gitops_ctl.api.kinds import ALL_KINDS, definition_name
+from gitops_ctl.api.model import Model
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, NotFound
+from gitops_ctl.kube.transport import KubeClient
+
+
+async def require_definitions(client: KubeClient) -> None:
+    """Check the definitions that the manager cannot start without.
+
+    `helm upgrade` installs no new CRD, so that of IOSXEConfig may be missing; its controller checks it on first use.
+
+    Raises:
+        BlockedError: one is missing.  Refused: one lacks a field.
+    """
+    for kind in ALL_KINDS:
+        if kind is not IOSXEConfig:
+            await require_definition(client, kind)
+
+
+async def require_definition(client: KubeClient, kind: type[Model]) -> None:
+    """Check the definition of one kind.
+
+    Raises:
+        BlockedError: it is missing.  Refused: it lacks a field.
+    """
+    name = definition_name(kind)
+    try:
+        served = await client.get(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
+    except NotFound as error:
+        raise BlockedError(
+            "the definition is not installed", code=ErrorCode.CRD_OUTDATED, subject=f"CustomResourceDefinition/{name}"
+        ) from error
+    require_fields(served, needed=crd_of(kind))

@@ -1,0 +1,1 @@
+"""Commands and manager wiring for IOSXEConfigs."""

@@ -1,0 +1,131 @@
+"""Compares live IOSXEConfigs and device opt-ins with the accepted revision, so that only Git can cause a write."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
+from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
+from gitops_ctl.api.model import parse
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.jsonvalue import bool_at, object_at, objects_at, text_at
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.iosxe.cached import CachedConfig, digest_spec
+from gitops_ctl.iosxe.model import Declaration
+from gitops_ctl.trust.declared import Declared, DeclaredReader, Marked, held_by
+from gitops_ctl.trust.provenance import Provenance
+
+_SPEC: Final = "/spec"
+
+
+class ConfigAuthority:
+    """Answers from Git, and remembers each answer until the object's spec changes or `invalidate` is called."""
+
+    def __init__(self, reader: DeclaredReader) -> None:
+        self._reader = reader
+        self._declarations: dict[NamespacedName, tuple[tuple[Marked, str], Declaration | None]] = {}
+        self._opt_ins: dict[tuple[NamespacedName, Marked], bool] = {}
+        self._spec_digests: dict[NamespacedName, tuple[str, str]] = {}
+        self.epoch = 0
+        """Grows with every `invalidate`; answers from an earlier epoch must not be acted on."""
+
+    def invalidate(self) -> None:
+        """Forget all answers."""
+        self._declarations, self._opt_ins = {}, {}
+        self.epoch += 1
+
+    async def read_declarations(
+        self, configs: Mapping[NamespacedName, CachedConfig]
+    ) -> dict[NamespacedName, Declaration]:
+        """Return the declaration of each object, leaving out those whose source has not been read yet.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read.
+        """
+        known = self._declarations  # an invalidation during the awaits below drops what is added here
+        stale = {
+            ObjectId(CONFIG_GROUP, "IOSXEConfig", *key): config
+            for key, config in configs.items()
+            if key not in known or known[key][0] != (config.marked, config.spec_digest)
+        }
+        if stale:
+            found = await self._reader.read_all({identity: config.marked for identity, config in stale.items()})
+            for identity, config in stale.items():
+                declaration = await self._compare(config, found[identity])
+                known[config.state.key] = ((config.marked, config.spec_digest), declaration)
+        for key in self._spec_digests.keys() - configs.keys():
+            del self._spec_digests[key]
+        return {key: declaration for key in configs if (declaration := known[key][1]) is not None}
+
+    async def confirm_opt_ins(self, devices: Mapping[NamespacedName, Marked]) -> frozenset[NamespacedName]:
+        """Return the devices whose `allowUnconfirmedWrites` is also set in Git.
+
+        Raises:
+            TransientError, BlockedError: a Sync cannot be read.
+        """
+        known = self._opt_ins
+        stale = {
+            ObjectId(CISCO_GROUP, "CiscoDevice", *key): marked
+            for key, marked in devices.items()
+            if (key, marked) not in known
+        }
+        for identity, found in (await self._reader.read_all(stale)).items():
+            is_declared = found.document is not None and bool_at(found.document.tree, "spec", "allowUnconfirmedWrites")
+            known[NamespacedName(identity.namespace, identity.name), stale[identity]] = is_declared
+        return frozenset(key for key, marked in devices.items() if known[key, marked])
+
+    async def _compare(self, config: CachedConfig, found: Declared) -> Declaration | None:
+        document, revision = found.document, found.revision
+        if document is None or revision is None:
+            return Declaration(problem=f"{found.why}; only a signed commit can change a device") if found.why else None
+        declaration = _describe_document(document, revision.provenance)
+        declared_digest = await self._digest_declared_spec(config, document)
+        if not declared_digest:
+            problem = f"the spec in {document.file} is invalid; run `gitops-ctl check`"
+            return Declaration(problem=problem, is_outdated=True, file=document.file)
+        if config.spec_digest != declared_digest:
+            held = held_by(found.sync, document.tree)
+            fix = (
+                f"the Sync holds it back: {held}" if held else "only what a Sync applies from Git can reach the device"
+            )
+            return replace(declaration, problem=f"the spec differs from {document.file}; {fix}", is_outdated=True)
+        if (document.place, _SPEC) in revision.provenance.lost:
+            why = revision.provenance.why_void(document.place, _SPEC)
+            return replace(declaration, problem=f"{why}; review the spec and commit a change to it", secrets=())
+        return declaration
+
+    async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
+        key, known = config.state.key, self._spec_digests.get(config.state.key)
+        if known is None or known[0] != document.digest:
+            known = self._spec_digests[key] = (document.digest, await asyncio.to_thread(digest_spec, document.tree))
+        return known[1]
+
+
+def _describe_document(document: Document, provenance: Provenance) -> Declaration:
+    introduced = provenance.of(document.place, _SPEC)
+    consents: list[GrantedConsent] = []
+    void: dict[str, str] = {}
+    for consent, annotation in CONSENT_ANNOTATION_BY_TYPE.items():
+        pointer = pointer_of(("metadata", "annotations", annotation))
+        if (given := provenance.of(document.place, pointer)) is not None:
+            digest = text_at(document.tree, "metadata", "annotations", annotation)
+            try:
+                consents.append(parse(GrantedConsent, {"type": consent, "digest": digest, "signer": given.person}))
+            except Refused:
+                void[consent] = f"{annotation} is not a plan digest"
+        elif why := provenance.why_void(document.place, pointer):
+            void[consent] = why
+    return Declaration(
+        file=document.file,
+        # The operator vouched for the pinned root, so what stands there needs no signer.
+        commit=introduced.commit if introduced is not None else provenance.root or None,
+        signer=introduced.person if introduced is not None else "",
+        keys=frozenset(object_at(document.tree, "spec", "source", "inline")),
+        secrets=tuple(sorted({text_at(ref, "name") for ref in objects_at(document.tree, "spec", "secretRefs")})),
+        consents=tuple(consents),
+        void_consents=void,
+    )

@@ -1,0 +1,76 @@
+"""Trimmed informer entries of IOSXEConfigs. The configuration and the ownership record, which are large, are not kept."""
+
+from dataclasses import dataclass, field
+from typing import Final, TypeVar
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Outcome, PublishedPlan
+from gitops_ctl.api.model import Model, parse
+from gitops_ctl.api.names import CONFIG_GROUP, VERSION
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, text_at
+from gitops_ctl.fleet.trees import moment_at
+from gitops_ctl.iosxe.model import ConfigState, GrantReason
+from gitops_ctl.kube.mapper import Resource
+from gitops_ctl.trust.declared import Marked, owner_of
+
+IOSXE_CONFIGS: Final = Resource(GroupVersionKind(CONFIG_GROUP, VERSION, "IOSXEConfig"), "iosxeconfigs", namespaced=True)
+
+_M = TypeVar("_M", bound=Model)
+
+
+@dataclass(frozen=True, slots=True)
+class CachedConfig:
+    """One IOSXEConfig. Two entries are equal when the change between them cannot affect any grant."""
+
+    state: ConfigState
+    marked: Marked
+    spec_digest: str
+    phase: str = field(default="", compare=False)
+
+
+def digest_spec(tree: JsonObject) -> str:
+    """Return the digest of an object's spec with defaults filled in, or an empty string for an invalid spec."""
+    spec = _parse_or_none(IOSXEConfigSpec, object_at(tree, "spec"))
+    return digest(spec.to_tree()) if spec is not None else ""
+
+
+def trim_config(tree: JsonObject, previous: CachedConfig | None = None) -> CachedConfig:
+    """Trim a live object. `previous`, its last entry, saves digesting the spec again when only the status changed."""
+    key, status = NamespacedName.of(tree), object_at(tree, "status")
+    uid, generation = text_at(tree, "metadata", "uid"), int_at(tree, "metadata", "generation")
+    plan = _parse_or_none(PublishedPlan, object_at(status, "plan"))
+    outcome = _parse_or_none(Outcome, object_at(status, "outcome"))
+    state = ConfigState(
+        key=key,
+        generation=generation,
+        created=text_at(tree, "metadata", "creationTimestamp"),
+        device=NamespacedName(key.namespace, text_at(tree, "spec", "deviceRef", "name")),
+        drift_policy=text_at(tree, "spec", "driftPolicy"),
+        keys=frozenset(object_at(tree, "spec", "source", "inline")),
+        plan=plan if plan is not None and plan.generation == generation else None,
+        outcome=outcome if outcome is not None and outcome.generation == generation else None,
+        grant=_parse_or_none(Grant, object_at(status, "grant")),
+        is_writing=bool(text_at(status, "attempt")),
+        is_checked_since_grant=_is_checked_since_grant(status),
+    )
+    is_same_spec = previous is not None and (previous.marked.uid, previous.state.generation) == (uid, generation)
+    spec_digest = previous.spec_digest if previous is not None and is_same_spec else digest_spec(tree)
+    return CachedConfig(state, Marked(uid, owner_of(tree)), spec_digest, text_at(status, "phase", default="Pending"))
+
+
+def _is_checked_since_grant(status: JsonObject) -> bool:
+    # Computed only where the planner needs it, so that a routine check of a device does not trigger a reconcile.
+    if text_at(status, "grant", "reason") != GrantReason.NOT_STARTED:
+        return False
+    checked, since = moment_at(status, "lastDeviceCheck"), moment_at(object_at(status, "grant"), "since")
+    return checked is not None and since is not None and checked >= since
+
+
+def _parse_or_none(model: type[_M], tree: JsonObject) -> _M | None:
+    try:
+        return parse(model, tree) if tree else None
+    except Refused:
+        return None

@@ -1,0 +1,99 @@
+"""Controller that grants the network workers permission to write IOSXEConfigs to devices.
+
+The whole fleet is one key of the queue. It is enqueued when an object changes in a way that can affect a grant, when a
+source accepts a revision, and when a device or the fleet policy changes. If the CRD is not installed, the informer keeps
+retrying and nothing else happens.
+"""
+
+from collections import Counter
+from collections.abc import Callable
+from typing import Final
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.iosxe.cached import IOSXE_CONFIGS, CachedConfig, trim_config
+from gitops_ctl.iosxe.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.reconciler import GrantReconciler
+from gitops_ctl.kube.asyncqueue import AsyncQueue
+from gitops_ctl.kube.cache import Change
+from gitops_ctl.kube.controller import Controller, Pace
+from gitops_ctl.kube.informer import Informer, Timing
+from gitops_ctl.kube.workqueue import Lane, WorkQueue
+
+_FLEET: Final = NamespacedName("", "fleet")
+_PAGE_SIZE: Final = 50
+"""An object can be as large as a megabyte, and a page is held in memory untrimmed."""
+_DEBOUNCE_S_PER_OBJECT: Final = 0.0005
+"""A reconcile costs time in proportion to the fleet; a delay in the same proportion bounds its share of the CPU."""
+_PACE: Final = Pace(blocked_s=30.0, terminal_s=60.0)
+
+
+class ConfigController:
+    """Watches IOSXEConfigs and keeps their `status.grant` up to date until `stop` is called."""
+
+    def __init__(self, deps: ConfigDependencies, *, timing: Timing | None = None) -> None:
+        client = deps.client
+        self.informer: Informer[CachedConfig] = Informer(
+            client, IOSXE_CONFIGS, trim=self._trim, namespace=deps.namespace, timing=timing, page_size=_PAGE_SIZE
+        )
+        queue: WorkQueue[NamespacedName] = WorkQueue(workers=1, tenant_of=lambda key: key.namespace, draw=client.draw)
+        self.queue = AsyncQueue(queue, clock=client.clock)
+        self._reconciler = GrantReconciler(deps, self.informer)
+        self.informer.add_handler(self._on_config_change)
+        deps.revisions.subscribe(self._on_revision_change)
+        deps.inventory.subscribe(self._enqueue)
+
+    async def run(self) -> None:
+        """Work until `stop` is called."""
+        controller = Controller("iosxeconfig", self.queue, self._reconciler.reconcile, workers=1, pace=_PACE)
+        await controller.run_over(self.informer)
+
+    def stop(self) -> None:
+        """Start no further reconcile."""
+        self.queue.close()
+
+    def list_secrets(self, namespace: str) -> frozenset[str] | None:
+        """Return the Secrets that grants in a namespace name, or None before the first list has been answered."""
+        if not self.informer.settled.is_set():
+            return None
+        configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
+        return frozenset(name for config in configs for name in _get_secrets(config))
+
+    def subscribe_to_secrets(self, callback: Callable[[str], None]) -> None:
+        """Call `callback` with a namespace whenever `list_secrets` may have changed for it."""
+
+        def on_change(change: Change[CachedConfig]) -> None:
+            old, new = change.values
+            if _get_secrets(old) != _get_secrets(new):
+                callback(change.key.namespace)
+
+        self.informer.add_handler(on_change)
+
+    def count_phases(self) -> Counter[str]:
+        """Count the objects by phase, for metrics."""
+        return Counter(config.phase for _, config in self.informer.cache.items())
+
+    def count_grants(self) -> Counter[str]:
+        """Count the objects by the reason of their grant, for metrics."""
+        grants = (config.state.current_grant for _, config in self.informer.cache.items())
+        return Counter(grant.reason for grant in grants if grant is not None)
+
+    def _trim(self, tree: JsonObject) -> CachedConfig:
+        return trim_config(tree, self.informer.cache.get(NamespacedName.of(tree)))
+
+    def _on_config_change(self, change: Change[CachedConfig]) -> None:
+        old, new = change.values
+        if old != new:
+            self._enqueue()
+
+    def _on_revision_change(self, _source: NamespacedName) -> None:
+        self._reconciler.authority.invalidate()
+        self._enqueue()
+
+    def _enqueue(self) -> None:
+        if self.informer.cache:
+            self.queue.add_after(_FLEET, len(self.informer.cache) * _DEBOUNCE_S_PER_OBJECT, lane=Lane.FRESH)
+
+
+def _get_secrets(config: CachedConfig | None) -> tuple[str, ...]:
+    return config.state.grant.secrets if config is not None and config.state.grant is not None else ()

@@ -1,0 +1,48 @@
+"""What the IOSXEConfig controller is given by the manager."""
+
+from collections.abc import Awaitable, Callable, Mapping
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.fleet.policy import FleetPolicy
+from gitops_ctl.iosxe.model import DeviceState
+from gitops_ctl.kube.events import Emit
+from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.trust.declared import Marked, Read
+from gitops_ctl.trust.provenance import AcceptedRevisions
+
+
+class DeviceInventory(Protocol):
+    """The CiscoDevices and the fleet policy, from caches that another controller maintains."""
+
+    @property
+    def is_synced(self) -> bool: ...
+
+    def get_policy(self) -> FleetPolicy | None: ...
+
+    def list_devices(self) -> Mapping[NamespacedName, DeviceState]: ...
+
+    def get_mark(self, device: NamespacedName) -> Marked: ...
+
+    def subscribe(self, callback: Callable[[], None]) -> None:
+        """Call `callback` whenever one of the answers above may have changed."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConfigDependencies:
+    """Clients and callbacks of the controller.
+
+    Attributes:
+        read: loads the documents of an accepted revision.
+        require_definition: raises unless the cluster's IOSXEConfig CRD has every field of this release.
+        namespace: only objects of this namespace are reconciled; empty for all.
+    """
+
+    client: KubeClient
+    revisions: AcceptedRevisions
+    read: Read
+    inventory: DeviceInventory
+    emit: Emit
+    require_definition: Callable[[], Awaitable[None]]
+    namespace: str = ""

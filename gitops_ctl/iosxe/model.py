@@ -1,0 +1,120 @@
+"""Values of the fleet planner: an IOSXEConfig in the cluster, its declaration in Git, its device, and grant reasons."""
+
+import enum
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, GrantedConsent, Outcome, PublishedPlan
+from gitops_ctl.core.ids import NamespacedName
+
+
+class GrantReason(enum.StrEnum):
+    """Values of `status.grant.reason`."""
+
+    CANARY = "Canary"
+    ADMITTED = "Admitted"
+    NO_CHANGES = "NoChanges"
+    COMPLETED = "Completed"
+    RETRY_ALLOWED = "RetryAllowed"
+    PLAN_PENDING = "PlanPending"
+    CANARY_PENDING = "CanaryPending"
+    BUDGET_EXHAUSTED = "BudgetExhausted"
+    CONSENT_REQUIRED = "ConsentRequired"
+    CONFLICT = "Conflict"
+    DEVICE_NOT_FOUND = "DeviceNotFound"
+    DEVICE_NOT_MANAGED = "DeviceNotManaged"
+    DEVICE_BLOCKED = "DeviceBlocked"
+    UPGRADE_IN_PROGRESS = "UpgradeInProgress"
+    NOT_STARTED = "NotStarted"
+    SUPERSEDED = "Superseded"
+    COMMIT_FAILED = "CommitFailed"
+    NOT_DECLARED = "NotDeclared"
+    REPORT_ONLY = "ReportOnly"
+    PAUSED = "Paused"
+
+
+SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED})
+"""Reasons of a grant that counts against the budgets until the worker reports an outcome."""
+
+WARNING_REASONS: Final = frozenset(
+    {
+        GrantReason.COMMIT_FAILED,
+        GrantReason.CONFLICT,
+        GrantReason.CONSENT_REQUIRED,
+        GrantReason.DEVICE_BLOCKED,
+        GrantReason.DEVICE_NOT_FOUND,
+        GrantReason.DEVICE_NOT_MANAGED,
+        GrantReason.NOT_DECLARED,
+        GrantReason.NOT_STARTED,
+    }
+)
+"""Reasons that need a person's attention."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ConfigState:
+    """The part of a live IOSXEConfig that decides about its grant.
+
+    Attributes:
+        created: creation timestamp; the older of two objects wins a conflict.
+        keys: top-level keys of the configuration.
+        plan, outcome: None unless they are about the current generation.
+        is_writing: the worker has recorded an attempt, of whichever generation.
+        is_checked_since_grant: the worker has read the device since the grant last changed state.
+    """
+
+    key: NamespacedName
+    generation: int
+    created: str
+    device: NamespacedName
+    drift_policy: str
+    keys: frozenset[str]
+    plan: PublishedPlan | None = None
+    outcome: Outcome | None = None
+    grant: Grant | None = None
+    is_writing: bool = False
+    is_checked_since_grant: bool = False
+
+    @property
+    def current_grant(self) -> Grant | None:
+        """The stored grant, if it is about the current generation."""
+        return self.grant if self.grant is not None and self.grant.generation == self.generation else None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Declaration:
+    """What the accepted revision says about one live IOSXEConfig.
+
+    Attributes:
+        problem: why the live spec has no authority; empty if it has.
+        is_outdated: the problem is only that the live spec differs from the one in Git.
+        file: the document's file; empty if no accepted revision declares the object.
+        commit, signer: introduced the declared spec.
+        keys, secrets: of the declared spec.
+        void_consents: consent type to the reason why the one in Git does not count.
+    """
+
+    problem: str = ""
+    is_outdated: bool = False
+    file: str = ""
+    commit: str | None = None
+    signer: str = ""
+    keys: frozenset[str] = frozenset()
+    secrets: tuple[str, ...] = ()
+    consents: tuple[GrantedConsent, ...] = ()
+    void_consents: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class DeviceState:
+    """The part of a CiscoDevice that decides about grants.
+
+    Attributes:
+        is_upgrading: a software rollout holds the device.
+        allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
+    """
+
+    labels: Mapping[str, str] = field(default_factory=dict)
+    is_upgrading: bool = False
+    allows_unconfirmed_writes: bool = False

@@ -1,0 +1,329 @@
+"""Decides which IOSXEConfigs may be written to their devices now.
+
+Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
+`Applied`, the others follow within the fleet policy's budgets, until one of them fails. An object that the Sync applies
+late simply joins its wave, so the planner never needs to know how many devices a commit changes.
+
+Everything is derived from the objects' status. The message of a waiting object does not name whichever device is being
+written to, because every step would then rewrite the status of all the others.
+"""
+
+import shlex
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+from typing import Final, NamedTuple
+
+from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, PublishedPlan
+from gitops_ctl.core.conditions import cut, listed
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.moment import from_rfc3339, to_rfc3339
+from gitops_ctl.fleet.policy import FleetPolicy, matches_fleet, protection_of, risk_groups_of
+from gitops_ctl.iosxe.model import SLOT_REASONS, ConfigState, Declaration, DeviceState, GrantReason
+from gitops_ctl.iosxe.plan.budgets import Budgets
+
+START_TIMEOUT: Final = timedelta(minutes=10)
+"""A slot that the worker has not used within this time goes to another device."""
+
+_MESSAGE_LIMIT: Final = 1000
+_UNKNOWN_DEVICE: Final = DeviceState()
+_CONSENT_COMMANDS: Final[Mapping[ConsentType, str]] = {
+    "MassRemoval": "mass-removal",
+    "ManagementChange": "management-change",
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class FleetState:
+    """Everything that grants are decided from.
+
+    Attributes:
+        declarations: an object without an entry keeps its grant, because its source has not been read yet.
+        overdue: objects whose write has been in progress for too long.
+    """
+
+    configs: Collection[ConfigState]
+    declarations: Mapping[NamespacedName, Declaration]
+    devices: Mapping[NamespacedName, DeviceState]
+    policy: FleetPolicy | None
+    now: datetime
+    overdue: Collection[NamespacedName] = ()
+
+
+class _Decision(NamedTuple):
+    state: GrantState
+    reason: str
+    message: str = ""
+
+
+@dataclass(slots=True)
+class _Wave:
+    """Progress of the objects of one commit."""
+
+    is_proven: bool = False
+    has_active_write: bool = False
+    failed: list[ConfigState] = field(default_factory=list)
+    has_retry_grant: bool = False
+
+
+def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
+    """Return the grants that differ from the stored ones."""
+    return _Planner(fleet).plan()
+
+
+def holds_slot(config: ConfigState) -> bool:
+    """Return True if the object's device is being written to, or has been granted a write that has no outcome yet."""
+    grant = config.current_grant
+    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and config.outcome is None)
+
+
+class _Planner:
+    def __init__(self, fleet: FleetState) -> None:
+        self._fleet = fleet
+        self._configs = sorted(fleet.configs, key=lambda config: config.key)
+        self._conflicts = _find_conflicts(self._configs, fleet.declarations)
+        self._budgets = Budgets(fleet.policy)
+        self._waves: dict[str | None, _Wave] = {}
+        self._overdue_note = _describe_overdue(fleet.overdue)
+
+    def plan(self) -> dict[NamespacedName, Grant]:
+        policy = self._fleet.policy
+        for key, device in self._fleet.devices.items():
+            if device.is_upgrading and (policy is None or matches_fleet(policy, device.labels)):
+                self._budgets.occupy(key, device.labels)
+        for config in self._configs:
+            self._record_outcome(config)
+        decisions: dict[NamespacedName, _Decision] = {}
+        queued: list[ConfigState] = []
+        for config in self._configs:
+            is_frozen = config.key not in self._fleet.declarations or _is_writing_under_grant(config)
+            decision = None if is_frozen else self._decide(config)
+            if decision is not None:
+                decisions[config.key] = decision
+            elif not is_frozen:
+                queued.append(config)
+            if config.is_writing or (holds_slot(config) and (decision is None or decision.reason in SLOT_REASONS)):
+                self._occupy(config)
+        for config in sorted(queued, key=self._rank):
+            decisions[config.key] = self._admit(config)
+        grants = ((one, self._build_grant(one, decisions[one.key])) for one in self._configs if one.key in decisions)
+        return {config.key: grant for config, grant in grants if grant != config.grant}
+
+    def _find_origin(self, config: ConfigState) -> tuple[str | None, str]:
+        """Return the commit and signer of the live spec. A generation stays in the wave that it first joined."""
+        grant, declaration = config.current_grant, self._fleet.declarations.get(config.key)
+        if grant is not None and grant.commit is not None:
+            return grant.commit, grant.signer
+        if declaration is None or declaration.problem:
+            return None, ""
+        return declaration.commit, declaration.signer
+
+    def _get_wave(self, config: ConfigState) -> _Wave:
+        return self._waves.setdefault(self._find_origin(config)[0], _Wave())
+
+    def _get_device(self, config: ConfigState) -> DeviceState:
+        return self._fleet.devices.get(config.device, _UNKNOWN_DEVICE)
+
+    def _record_outcome(self, config: ConfigState) -> None:
+        if config.outcome is None or config.drift_policy != "revert" or self._find_origin(config)[0] is None:
+            return
+        wave = self._get_wave(config)
+        if config.outcome.result == "Applied":
+            wave.is_proven = True
+        elif config.outcome.result in ("Failed", "RolledBack"):
+            wave.failed.append(config)
+            wave.has_retry_grant |= _is_granted(config)
+
+    def _occupy(self, config: ConfigState) -> None:
+        self._budgets.occupy(config.device, self._get_device(config).labels)
+        if _is_granted(config) and config.outcome is None:
+            self._get_wave(config).has_active_write = True
+
+    def _decide(self, config: ConfigState) -> _Decision | None:
+        """Decide everything that does not depend on a free slot; None if the object only needs one."""
+        declaration = self._fleet.declarations[config.key]
+        if problem := self._check_authority(config, declaration):
+            return problem
+        if config.drift_policy == "pause":
+            return _Decision("ReadOnly", GrantReason.PAUSED, "driftPolicy is pause: the device is not contacted")
+        if problem := self._check_device(config):
+            return problem
+        if config.drift_policy != "revert":
+            return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
+        return self._decide_by_outcome(config, declaration) or self._decide_by_plan(config, declaration)
+
+    def _check_authority(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if declaration.is_outdated and self._find_origin(config)[0] is not None:
+            return _Decision("Waiting", GrantReason.SUPERSEDED, f"Git has a newer spec: {declaration.problem}")
+        if declaration.problem:
+            return _Decision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
+        if config.key in self._conflicts:
+            return _Decision("Waiting", GrantReason.CONFLICT, self._conflicts[config.key])
+        return None
+
+    def _check_device(self, config: ConfigState) -> _Decision | None:
+        device, policy = self._fleet.devices.get(config.device), self._fleet.policy
+        if device is None:
+            return _Decision("Waiting", GrantReason.DEVICE_NOT_FOUND, f"CiscoDevice {config.device} does not exist")
+        if policy is not None and not matches_fleet(policy, device.labels):
+            message = f"the labels of CiscoDevice {config.device} do not match the fleet policy's fleetSelector"
+            return _Decision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
+        return None
+
+    def _decide_by_outcome(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        outcome, wave = config.outcome, self._get_wave(config)
+        consent = _describe_missing_consents(config, declaration)
+        if outcome is not None and outcome.result in ("Applied", "Unchanged"):
+            return _Decision("Granted", GrantReason.COMPLETED, consent)
+        if outcome is not None and outcome.result == "Blocked":
+            message = f"other devices go first: {outcome.reason}: {outcome.message}"
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
+        # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
+        if outcome is not None and (_is_granted(config) or (not wave.has_retry_grant and wave.failed[0] is config)):
+            retry = f"to try again, run `gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"
+            return _Decision("Granted", GrantReason.RETRY_ALLOWED, consent or retry)
+        if outcome is None and config.plan is not None and config.plan.counts.total == 0:
+            return _Decision("Granted", GrantReason.NO_CHANGES)
+        if wave.failed:
+            return _Decision("Halted", GrantReason.COMMIT_FAILED, _describe_failure(wave.failed[0]))
+        return None
+
+    def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.plan is None:
+            hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
+            return _Decision(
+                "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
+            )
+        if consent := _describe_missing_consents(config, declaration):
+            return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
+        if self._get_device(config).is_upgrading:
+            return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
+        return self._decide_by_slot(config)
+
+    def _decide_by_slot(self, config: ConfigState) -> _Decision | None:
+        grant = config.current_grant
+        if grant is None:
+            return None
+        if grant.reason in SLOT_REASONS and not _has_expired(grant, self._fleet.now):
+            return _Decision("Granted", grant.reason, grant.message)
+        if grant.reason in SLOT_REASONS or (
+            grant.reason == GrantReason.NOT_STARTED and not config.is_checked_since_grant
+        ):
+            message = "the network worker did not start the granted write; other devices go first until it responds"
+            return _Decision("Waiting", GrantReason.NOT_STARTED, message)
+        return None
+
+    def _rank(self, config: ConfigState) -> tuple[bool, bool, int]:
+        """Order the queue: canaries first, so that a long wave does not starve them; then the least critical devices."""
+        policy, labels = self._fleet.policy, self._get_device(config).labels
+        is_protected = policy is not None and bool(protection_of(policy, labels))
+        risk_groups = len(risk_groups_of(policy, labels)) if policy is not None else 0
+        return self._get_wave(config).is_proven, is_protected, risk_groups
+
+    def _admit(self, config: ConfigState) -> _Decision:
+        wave, labels = self._get_wave(config), self._get_device(config).labels
+        if (wave.is_proven or not wave.has_active_write) and self._budgets.has_room(config.device, labels):
+            self._budgets.occupy(config.device, labels)
+            wave.has_active_write = True
+            if wave.is_proven:
+                return _Decision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have room")
+            return _Decision(
+                "Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it"
+            )
+        if not wave.is_proven and wave.has_active_write:
+            message = "waiting for the first device of this commit to succeed"
+            return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+        limits = self._budgets.describe_limits(labels)
+        message = f"waiting for other writes or upgrades to finish; the limits are {limits}"
+        return _Decision("Waiting", GrantReason.BUDGET_EXHAUSTED, message + self._overdue_note)
+
+    def _build_grant(self, config: ConfigState, decision: _Decision) -> Grant:
+        declaration, stored = self._fleet.declarations[config.key], config.current_grant
+        commit, signer = self._find_origin(config)
+        # `since` times a slot and a worker's silence, so it restarts when either begins.
+        is_same_state = stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason)
+        return Grant(
+            generation=config.generation,
+            state=decision.state,
+            reason=str(decision.reason),
+            message=cut(decision.message, limit=_MESSAGE_LIMIT),
+            commit=commit,
+            signer=signer,
+            since=stored.since if stored is not None and is_same_state else to_rfc3339(self._fleet.now),
+            consents=declaration.consents,
+            secrets=declaration.secrets,
+            allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
+        )
+
+
+def _is_granted(config: ConfigState) -> bool:
+    return config.grant is not None and config.grant.permits_write(config.generation)
+
+
+def _is_writing_under_grant(config: ConfigState) -> bool:
+    """A grant is never changed during its write: the transaction has to end in a known state first."""
+    return config.is_writing and _is_granted(config)
+
+
+def _has_expired(grant: Grant, now: datetime) -> bool:
+    return grant.since is not None and now - from_rfc3339(grant.since) >= START_TIMEOUT
+
+
+def _find_conflicts(
+    configs: Iterable[ConfigState], declarations: Mapping[NamespacedName, Declaration]
+) -> dict[NamespacedName, str]:
+    """Return a message for each object that shares a key with an older object of the same device."""
+    claims: dict[tuple[NamespacedName, str], ConfigState] = {}
+    conflicts: dict[NamespacedName, str] = {}
+    for config in sorted(configs, key=lambda config: (config.created, config.key)):
+        declaration = declarations.get(config.key)
+        was_declared = config.grant is not None and config.grant.commit is not None
+        if declaration is not None and not declaration.file and not was_declared:
+            continue  # an object that never came from Git must not block one that did
+        keys = sorted(config.keys | declaration.keys if declaration is not None else config.keys)
+        if taken := [key for key in keys if (config.device, key) in claims]:
+            older = claims[config.device, taken[0]].key
+            conflicts[config.key] = (
+                f"the older IOSXEConfig {older} also configures {listed(taken)} on this device; keep each key in one object"
+            )
+        else:
+            claims |= {(config.device, key): config for key in keys}
+    return conflicts
+
+
+def _describe_missing_consents(config: ConfigState, declaration: Declaration) -> str:
+    plan = config.plan
+    if plan is None:
+        return ""
+    given = {consent.type for consent in declaration.consents if consent.digest == plan.digest}
+    missing = [consent for consent in plan.consents_needed if consent not in given]
+    return "; ".join(_describe_consent(consent, plan, config, declaration) for consent in missing)
+
+
+def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigState, declaration: Declaration) -> str:
+    if consent == "MassRemoval":
+        risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
+    else:
+        risk = "changes management access without a confirmed commit"
+    command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {plan.digest} {shlex.quote(declaration.file)}"
+    void = declaration.void_consents.get(consent)
+    note = f" (the consent in Git does not count: {void})" if void else ""
+    return f"the plan {risk}: run `{command} --name {config.key.name}` and sign the change{note}"
+
+
+def _describe_failure(failed: ConfigState) -> str:
+    assert failed.outcome is not None
+    what = "rolled back" if failed.outcome.result == "RolledBack" else "failed"
+    return (
+        f"IOSXEConfig {failed.key} {what} on this commit ({failed.outcome.reason}); commit a fix or a revert, "
+        f"or retry it with `gitops-ctl reconcile iosxeconfig/{failed.key.name} -n {failed.key.namespace}`"
+    )
+
+
+def _describe_overdue(overdue: Collection[NamespacedName]) -> str:
+    if not overdue:
+        return ""
+    return (
+        f"; the write of IOSXEConfig {min(overdue)} is overdue and keeps its slot until its result is known: "
+        "restore access to that device, or delete the object to give the write up"
+    )

@@ -1,0 +1,152 @@
+"""Reconciles the grants of all IOSXEConfigs together, because canaries and budgets span objects and namespaces."""
+
+import asyncio
+from collections.abc import Hashable, Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config_status import Grant
+from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
+from gitops_ctl.core.errors import Conflict, NotFound
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.iosxe.authority import ConfigAuthority
+from gitops_ctl.iosxe.cached import IOSXE_CONFIGS, CachedConfig
+from gitops_ctl.iosxe.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.events import emit_grant_event
+from gitops_ctl.iosxe.model import SLOT_REASONS, DeviceState
+from gitops_ctl.iosxe.plan.fleet import FleetState, holds_slot, plan_grants
+from gitops_ctl.kube.cache import Entry
+from gitops_ctl.kube.expectations import Expectations, Written
+from gitops_ctl.kube.informer import Informer
+from gitops_ctl.trust.declared import DeclaredReader
+
+OVERDUE_AFTER_S: Final = 600.0
+"""A write that takes longer than this is named in the status of the objects that wait for it."""
+
+_RESYNC_S: Final = 300.0
+_BUSY_RESYNC_S: Final = 30.0
+_RETRY_S: Final = 0.2
+_CONCURRENT_WRITES: Final = 16
+
+_Entries = Mapping[NamespacedName, Entry[CachedConfig]]
+
+
+class GrantReconciler:
+    """Plans the fleet's grants from the caches and writes those that changed."""
+
+    def __init__(self, deps: ConfigDependencies, informer: Informer[CachedConfig]) -> None:
+        self._deps = deps
+        self._informer = informer
+        self.authority = ConfigAuthority(DeclaredReader(deps.client, revisions=deps.revisions, read=deps.read))
+        self._expectations: Expectations[NamespacedName] = Expectations()
+        self._is_definition_checked = False
+        self._authority_read_s = 0.0
+        self._has_denials = False
+        self._writing_since_s: dict[NamespacedName, float] = {}
+
+    async def reconcile(self, key: NamespacedName) -> float | None:
+        """Bring all grants up to date, and return the seconds until the next reconcile."""
+        if not self._informer.cache:
+            return None
+        if not self._informer.usable or not self._deps.inventory.is_synced:
+            return 1.0
+        if not self._is_definition_checked:
+            await self._deps.require_definition()
+            self._is_definition_checked = True
+        now_s = self._deps.client.clock.boot_s()
+        if self._expectations.waits(key, now_s=now_s, seen=self._get_entry, listed_s=self._informer.listed_s):
+            return _RETRY_S
+        # Syncs and inventories are not watched, so what was concluded from them expires.
+        if now_s - self._authority_read_s >= (_BUSY_RESYNC_S if self._has_denials else _RESYNC_S):
+            self.authority.invalidate()
+            self._authority_read_s = now_s
+        epoch, entries = self.authority.epoch, dict(self._informer.cache.entries())
+        fleet = await self._read_fleet(entries, now_s)
+        self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
+        if not await self._write_grants(key, plan_grants(fleet), entries, epoch):
+            return _RETRY_S
+        return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
+
+    def _get_entry(self, key: Hashable) -> Entry[object] | None:
+        assert isinstance(key, NamespacedName)
+        entry = self._informer.cache.entry(key)
+        # A deleted object will never show our write; an entry with another UID ends the wait for it.
+        return Entry("", "", None) if entry is None else Entry(entry.uid, entry.version, None)
+
+    async def _read_fleet(self, entries: _Entries, now_s: float) -> FleetState:
+        configs = {key: entry.value for key, entry in entries.items()}
+        since = self._writing_since_s
+        self._writing_since_s = {key: since.get(key, now_s) for key, one in configs.items() if one.state.is_writing}
+        return FleetState(
+            configs=[config.state for config in configs.values()],
+            declarations=await self.authority.read_declarations(configs),
+            devices=await self._read_devices(),
+            policy=self._deps.inventory.get_policy(),
+            now=self._deps.client.clock.wall(),
+            overdue=[key for key, since_s in self._writing_since_s.items() if now_s - since_s >= OVERDUE_AFTER_S],
+        )
+
+    async def _read_devices(self) -> dict[NamespacedName, DeviceState]:
+        inventory = self._deps.inventory
+        devices = dict(inventory.list_devices())
+        opted_in = {key: inventory.get_mark(key) for key, device in devices.items() if device.allows_unconfirmed_writes}
+        for key in opted_in.keys() - await self.authority.confirm_opt_ins(opted_in):
+            devices[key] = replace(devices[key], allows_unconfirmed_writes=False)
+        return devices
+
+    async def _write_grants(
+        self, fleet_key: NamespacedName, grants: Mapping[NamespacedName, Grant], entries: _Entries, epoch: int
+    ) -> bool:
+        """Write the grants, and return False if the plan became outdated on the way."""
+        # A slot is given away only after its previous holder is known to have lost it, and messages can wait for both.
+        withdrawn: list[NamespacedName] = []
+        admitted: list[NamespacedName] = []
+        others: list[NamespacedName] = []
+        for key, grant in grants.items():
+            stored = entries[key].value.state.current_grant
+            if grant.reason in SLOT_REASONS:
+                admitted.append(key)
+            elif stored is not None and stored.state == "Granted":
+                withdrawn.append(key)
+            else:
+                others.append(key)
+        is_complete = True
+        for keys in (withdrawn, admitted, others):
+            for batch in _split_into_batches(keys):
+                if epoch != self.authority.epoch:
+                    return False
+                writes = (self._write_grant(fleet_key, entries[key], grants[key]) for key in batch)
+                is_complete &= _raise_or_combine(await asyncio.gather(*writes, return_exceptions=True))
+            if not is_complete:
+                break
+        return is_complete
+
+    async def _write_grant(self, fleet_key: NamespacedName, entry: Entry[CachedConfig], grant: Grant) -> bool:
+        client, state = self._deps.client, entry.value.state
+        patch: JsonObject = {
+            "metadata": {"uid": entry.uid, "resourceVersion": entry.version},
+            # Absent members are sent as null, because a merge patch would keep their old values.
+            "status": {"grant": grant.model_dump(mode="json", by_alias=True)},
+        }
+        try:
+            written = await client.patch_merge(
+                IOSXE_CONFIGS.path(*state.key), patch, manager=FIELD_MANAGER_CONFIG, subresource="status"
+            )
+        except (Conflict, NotFound):
+            return False
+        version = Written(entry.uid, text_at(written, "metadata", "resourceVersion"), client.clock.boot_s())
+        self._expectations.wrote(fleet_key, target=state.key, written=version)
+        emit_grant_event(self._deps.emit, written, before=state.grant, after=grant)
+        return True
+
+
+def _split_into_batches(keys: Sequence[NamespacedName]) -> list[Sequence[NamespacedName]]:
+    return [keys[start : start + _CONCURRENT_WRITES] for start in range(0, len(keys), _CONCURRENT_WRITES)]
+
+
+def _raise_or_combine(results: Sequence[bool | BaseException]) -> bool:
+    for result in results:
+        if isinstance(result, BaseException):
+            raise result
+    return all(results)
