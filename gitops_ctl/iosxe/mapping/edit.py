@@ -53,7 +53,9 @@ def build_edit(plan: Plan) -> etree._Element:
 def _append_edits(parent: etree._Element, edit: EditNode) -> None:
     for child in edit.children:
         element = _create_positioned(parent, child.node, child.position)
-        if child.operation != "merge":
+        if child.operation == "remove":
+            _mark_removed(element, child.observed or child.node)
+        elif child.operation != "merge":
             element.set(_OPERATION, child.operation)
         if child.desired is None or child.operation == "remove":
             _append_edits(element, child)
@@ -61,6 +63,13 @@ def _append_edits(parent: etree._Element, edit: EditNode) -> None:
             append_children(element, child.desired, redact=False)
         else:
             _append_edits(element, child)
+
+
+def _mark_removed(element: etree._Element, node: ConfigNode) -> None:
+    element.set(_OPERATION, "remove")
+    # Some servers, netconfd among them, parse the text of a union leaf even to remove it.
+    if node.schema.kind == "leaf" and len(node.schema.type) > 1:
+        element.text = node.value
 
 
 def build_reverse_edit(plan: Plan) -> etree._Element:
@@ -98,7 +107,7 @@ def _append_reverse(parent: etree._Element, edit: EditNode) -> None:
 def _undo(element: etree._Element, edit: EditNode) -> None:
     kind = edit.node.schema.kind
     if edit.observed is None and (kind != "container" or is_trunk_vlans(edit.node.schema)):
-        element.set(_OPERATION, "remove")
+        _mark_removed(element, edit.node)
     elif edit.observed is not None and (
         edit.operation != "merge" or kind == "leaf" or is_trunk_vlans(edit.node.schema)
     ):
