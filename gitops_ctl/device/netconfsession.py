@@ -9,6 +9,7 @@ until bytes come; requests are written by the owner, so that neither a request n
 import logging
 import socket
 import threading
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -150,6 +151,10 @@ class PinnedSession(SSHSession):
         self._cut.set()
         self._closing.set()
         self._connected = False
+        if self._socket is not None:
+            # Unlike close, this wakes the SSH thread, which would otherwise end only after its next poll.
+            with suppress(OSError):
+                self._socket.shutdown(socket.SHUT_RDWR)
         if self._transport is not None:
             self._transport.close()
         if self._socket is not None:

@@ -31,7 +31,7 @@ def is_lock_conflict(refusal: NetconfRefused) -> bool:
 
 async def list_uncommitted(state: TransactionState, editor: NetconfEditor) -> list[str]:
     """Return the paths at which the candidate differs from running, also outside the filter."""
-    everything = etree.Element(state.context.filter.tag, nsmap=state.context.filter.nsmap)
+    everything = etree.Element(state.context.filter.tag)
     return list_differences(await editor.read("running", everything), await editor.read("candidate", everything))
 
 

@@ -40,7 +40,7 @@ class _Tree:
 
     def __init__(self, model: str, name: str) -> None:
         self._namespace = CISCO + model
-        self.root = etree.Element(f"{{{self._namespace}}}{name}", nsmap={None: self._namespace})
+        self.root = etree.fromstring(f'<{name} xmlns="{self._namespace}"/>')
 
     def below(self, parent: etree._Element, name: str, text: object = None) -> etree._Element:
         element = etree.SubElement(parent, f"{{{self._namespace}}}{name}")
@@ -92,12 +92,12 @@ def _install(device: dict[str, Any]) -> etree._Element:
             entry = tree.below(place, "install-version-info")
             tree.leaves(entry, version=version, version_extension=extension, current=f"install-version-state-{state}")
             tree.leaves(entry, src_filename=file)
-        state = tree.below(place, "oper-state")
-        timer = tree.below(state, "auto-abort-timer")
+        oper = tree.below(place, "oper-state")
+        timer = tree.below(oper, "auto-abort-timer")
         tree.leaves(timer, state=f"install-timer-state-{'active' if device['autoAbort'] else 'inactive'}")
         busy = device["operation"] or device["committing"]
-        tree.leaves(state, sys_activity="install-install-in-progress" if busy else "install-no-activity")
-        tree.leaves(state, boot_mode=f"install-boot-mode-{device['mode']}")
+        tree.leaves(oper, sys_activity="install-install-in-progress" if busy else "install-no-activity")
+        tree.leaves(oper, boot_mode=f"install-boot-mode-{device['mode']}")
     for number, seen in enumerate(device.get("history", [])):
         entry = tree.below(tree.root, "install-oper-hist")
         tree.leaves(entry, op_uuid=f"00000000-0000-4000-9000-{number:012d}", op_id=1)

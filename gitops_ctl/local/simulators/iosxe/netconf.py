@@ -28,7 +28,7 @@ from gitops_ctl.local.simulators.iosxe.subtree import filtered
 NETCONF = "urn:ietf:params:xml:ns:netconf:base:1.0"
 INSTALL_RPC = models.CISCO + "install-rpc"
 _BASE = "urn:ietf:params:netconf:base:1."
-_MODULES = (
+OPERATIONAL_MODULES = (
     "interfaces-oper",
     "cdp-oper",
     "lldp-oper",
@@ -80,11 +80,11 @@ class Session:
 
     def _hello(self) -> None:
         fault = self._fault("hello")
-        hello = etree.Element(f"{{{NETCONF}}}hello", nsmap={None: NETCONF})
+        hello = etree.fromstring(f'<hello xmlns="{NETCONF}"/>')
         capabilities = etree.SubElement(hello, f"{{{NETCONF}}}capabilities")
         both = fault.get("kind") != "base10"
         names = [f"{_BASE}0", *([f"{_BASE}1"] if both else []), "urn:ietf:params:netconf:capability:startup:1.0"]
-        names += [f"{models.CISCO}{name}?module=Cisco-IOS-XE-{name}" for name in _MODULES]
+        names += [f"{models.CISCO}{name}?module=Cisco-IOS-XE-{name}" for name in OPERATIONAL_MODULES]
         for name in names:
             etree.SubElement(capabilities, f"{{{NETCONF}}}capability").text = name
         etree.SubElement(hello, f"{{{NETCONF}}}session-id").text = str(os.getpid())
@@ -101,7 +101,7 @@ class Session:
         source = operation.find(f"{{{NETCONF}}}source")
         places = (name, *(etree.QName(store).localname for store in (source if source is not None else ())))
         fault = self._fault(*places)
-        reply = etree.Element(f"{{{NETCONF}}}rpc-reply", nsmap={None: NETCONF})
+        reply = etree.fromstring(f'<rpc-reply xmlns="{NETCONF}"/>')
         for key, value in rpc.attrib.items():
             reply.set(key, value)
         self._fill(reply, operation, name=name, fault=fault)
@@ -123,7 +123,7 @@ class Session:
             trees = models.operational_data(self._file.read(), now=self._now(), wanted=_wanted(operation))
             self._data(reply, trees, operation, fault)
         elif name == "get-config":
-            store = etree.QName(operation.find(f"{{{NETCONF}}}source")[0]).localname
+            store = etree.QName(operation.findall(f"{{{NETCONF}}}source/*")[0]).localname
             device = self._file.read()
             self._data(reply, models.configuration(device, device[f"{store}Config"]), operation, fault)
         elif name == "install-commit" and etree.QName(operation).namespace == INSTALL_RPC:
@@ -145,7 +145,7 @@ class Session:
         if fault.get("kind") == "partial":
             entries = [entry for entry in data.iter() if etree.QName(entry).localname == fault["list"]]
             for leaf in [leaf for leaf in entries[-1].iter() if etree.QName(leaf).localname == fault["leaf"]]:
-                leaf.getparent().remove(leaf)
+                next(leaf.iterancestors()).remove(leaf)
         if fault.get("kind") == "huge":
             etree.SubElement(data, "filler").text = "x" * fault["bytes"]
 

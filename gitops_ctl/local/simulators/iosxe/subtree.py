@@ -25,7 +25,7 @@ def _selected(pattern: etree._Element, node: etree._Element) -> etree._Element |
     if not all(any(_equal(part, child) for child in node) for part in matches):
         return None
     others = [part for part in pattern if part not in matches]
-    kept = etree.Element(node.tag, nsmap=node.nsmap)
+    kept = etree.Element(node.tag, nsmap=node.nsmap)  # type: ignore[arg-type]
     for child in node:
         parts = [part for part in others if _same(part, child)]
         if not others or any(_same(part, child) for part in matches):

@@ -1,0 +1,253 @@
+"""A simulated IOS-XE switch: datastores, locks, confirmed commit, and faults for tests.
+
+`server.SwitchServer` serves it over SSH. It knows the YANG nodes of the mapping tables, but no `must` rules or
+references between nodes, and it has no command parser: CLI blocks are kept as text.
+"""
+
+import threading
+from collections import deque
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from copy import deepcopy
+from dataclasses import dataclass
+from typing import Final, Literal
+
+from lxml import etree
+
+from gitops_ctl.core.clock import Clock, SystemClock
+from gitops_ctl.local.simulators.iosxe.datastore import Tree, apply_edit, load_schema, render_xml
+from gitops_ctl.local.simulators.iosxe.errors import RpcFailure
+from gitops_ctl.local.simulators.iosxe.management import ManagementPath
+from gitops_ctl.local.simulators.iosxe.state import new_device
+
+NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
+
+CONFIRMED_COMMIT: Final = ("candidate:1.0", "confirmed-commit:1.0", "confirmed-commit:1.1")
+SESSION_BOUND_COMMIT: Final = ("candidate:1.0", "confirmed-commit:1.0")
+CANDIDATE_WITHOUT_TIMER: Final = ("candidate:1.0", "writable-running:1.0")
+"""As in the hellos that Cisco publishes for the Catalyst 9000 and 8000V."""
+WRITABLE_RUNNING: Final = ("writable-running:1.0",)
+
+
+@dataclass(slots=True)
+class Fault:
+    """A misbehaviour at the request named `on`: `hello`, the name of an RPC, or empty for any RPC.
+
+    Kinds: `drop-before` and `drop-after` close the connection before or after the request takes effect. `refuse`
+    answers with an error. `ignore` answers `<ok/>` and does nothing. `silent` never answers.
+    """
+
+    kind: Literal["drop-before", "drop-after", "refuse", "ignore", "silent"]
+    on: str = ""
+    skip: int = 0
+    """How many matching requests pass first."""
+    times: int = 1
+    """Negative for every time."""
+    tag: str = "invalid-value"
+    message: str = "inconsistent value: Device refused one or more commands"
+    bad_command: str = ""
+    parser_response: str = ""
+    keeps_session: bool = False
+    """The switch does not notice the dropped connection: its locks stay until `end_sessions`."""
+
+
+@dataclass(slots=True)
+class _PendingCommit:
+    backup: Tree
+    deadline_s: float
+    session_id: int
+    persist_id: str | None
+
+
+class Datastores:
+    """Running, candidate and startup with their locks and the confirmed commit (RFC 6241, 7.5, 8.3 and 8.4)."""
+
+    def __init__(self, initial: Tree, clock: Clock) -> None:
+        self.running = self.startup = initial
+        self.locks: dict[str, int] = {}
+        self.pending: _PendingCommit | None = None
+        self._uncommitted: Tree | None = None
+        self._clock = clock
+
+    def get(self, name: str) -> Tree:
+        if name == "candidate" and self._uncommitted is not None:
+            return self._uncommitted
+        return self.startup if name == "startup" else self.running
+
+    def put(self, name: str, tree: Tree, session_id: int) -> None:
+        self.check_unlocked(name, session_id)
+        if name == "candidate":
+            self._uncommitted = tree
+        else:
+            self.running = tree
+
+    def check_unlocked(self, name: str, session_id: int) -> None:
+        if self.locks.get(name, session_id) != session_id:
+            raise RpcFailure("in-use", f"{name} is locked by session {self.locks[name]}")
+
+    def lock(self, name: str, session_id: int) -> None:
+        if name in self.locks:
+            holder = self.locks[name]
+            raise RpcFailure("lock-denied", "the lock is held", info=f"<session-id>{holder}</session-id>")
+        if name == "candidate" and self._uncommitted is not None:
+            raise RpcFailure("resource-denied", "the candidate has uncommitted changes")
+        if name == "running" and self.pending is not None and self.pending.session_id != session_id:
+            raise RpcFailure("in-use", "a confirmed commit is pending")
+        self.locks[name] = session_id
+
+    def unlock(self, name: str, session_id: int) -> None:
+        if self.locks.get(name) != session_id:
+            raise RpcFailure("operation-failed", "this session does not hold the lock")
+        del self.locks[name]
+        if name == "candidate":
+            self._uncommitted = None
+
+    def discard(self, session_id: int) -> None:
+        self.check_unlocked("candidate", session_id)
+        self._uncommitted = None
+
+    def commit(self, session_id: int, *, persist_id: str | None, timeout_s: int | None, persist: str | None) -> None:
+        """Commit the candidate; with `timeout_s`, until that time has passed without another commit."""
+        self._check_pending(session_id, persist_id)
+        self.check_unlocked("running", session_id)
+        self.check_unlocked("candidate", session_id)
+        backup = self.pending.backup if self.pending else self.running
+        self.running, self._uncommitted, self.pending = self.get("candidate"), None, None
+        if timeout_s is not None:
+            self.pending = _PendingCommit(backup, self._clock.boot_s() + timeout_s, session_id, persist)
+
+    def cancel_commit(self, session_id: int, persist_id: str | None) -> None:
+        if self.pending is None:
+            raise RpcFailure("operation-failed", "no confirmed commit is pending")
+        self._check_pending(session_id, persist_id)
+        self._roll_back()
+
+    def end_session(self, session_id: int) -> None:
+        for name in [name for name, holder in self.locks.items() if holder == session_id]:
+            self.unlock(name, session_id)
+        if self.pending is not None and self.pending.session_id == session_id and self.pending.persist_id is None:
+            self._roll_back()
+
+    def run_timer(self) -> None:
+        if self.pending is not None and self._clock.boot_s() >= self.pending.deadline_s:
+            self._roll_back()
+
+    def _check_pending(self, session_id: int, persist_id: str | None) -> None:
+        if persist_id is not None and (self.pending is None or self.pending.persist_id != persist_id):
+            raise RpcFailure("invalid-value", "no confirmed commit has this persist-id")
+        if persist_id is None and self.pending and (self.pending.persist_id or self.pending.session_id != session_id):
+            raise RpcFailure("in-use", "a confirmed commit of another client is pending")
+
+    def _roll_back(self) -> None:
+        assert self.pending is not None
+        self.running, self._uncommitted, self.pending = self.pending.backup, None, None
+
+
+class SimulatedSwitch:
+    """One switch. Its methods may be called from any thread; its timer follows `clock` and needs no task."""
+
+    def __init__(
+        self,
+        name: str,
+        *,
+        serial: str = "FOC0000X0AA",
+        capabilities: tuple[str, ...] = CONFIRMED_COMMIT,
+        management: ManagementPath | None = ManagementPath(),
+        clock: Clock | None = None,
+    ) -> None:
+        """The switch starts with a version, its hostname and the management interface, if it has one."""
+        self.name = name
+        self.capabilities = capabilities
+        self.management = management
+        self.clock = clock or SystemClock()
+        self.operational = new_device(serial)
+        """The state behind `<get>`; see `state.new_device`."""
+        self.is_syncing = False
+        self.refuses_running_lock = False
+        self.cuts_open_sessions = False
+        """Whether a change that closes the management path also ends the sessions that are open."""
+        self.requests: deque[str] = deque(maxlen=1000)
+        """Names of the latest RPCs."""
+        self.cli_blocks: list[str] = []
+        self.faults: list[Fault] = []
+        self._sessions: dict[int, Callable[[], None]] = {}
+        self._last_session_id = 0
+        self._mutex = threading.Condition()
+        self._datastores = Datastores({}, self.clock)
+        self.edit(f"<version>17.18</version><hostname>{name}</hostname>{management.to_xml() if management else ''}")
+        self._datastores.startup = self._datastores.running
+
+    @contextmanager
+    def access(self) -> Iterator[Datastores]:
+        """Yield the datastores as they are now, to one thread at a time."""
+        with self._mutex:
+            self._datastores.run_timer()
+            yield self._datastores
+
+    def read(self, subtree: etree._Element | None = None, *, source: str = "running") -> etree._Element | None:
+        """Return `<native>` of a datastore, or the part that a subtree filter selects."""
+        with self.access() as datastores:
+            text = render_xml(datastores.get(source), None if subtree is None else [subtree])
+        return etree.fromstring(text) if text else None
+
+    def edit(self, native: etree._Element | str) -> None:
+        """Change running as a person at the console would, whatever the locks. Raises RpcFailure.
+
+        `native` is the element of an edit-config, or as text also just its content, in which `nc:` is declared.
+        """
+        if isinstance(native, str):
+            root = f'<native xmlns="{NATIVE}" xmlns:nc="{load_schema().namespace}">{native}</native>'
+            native = etree.fromstring(native if native.lstrip().startswith("<native") else root)
+        with self.access() as datastores:
+            datastores.running = apply_edit(datastores.running, [deepcopy(native)])
+
+    def inject(self, fault: Fault) -> None:
+        with self._mutex:
+            self.faults.append(fault)
+
+    def take_fault(self, request: str) -> Fault | None:
+        """Return the fault that is due at this request, and count it."""
+        with self._mutex:
+            for fault in self.faults:
+                if fault.on != request and (fault.on or request == "hello"):
+                    continue
+                if fault.skip:
+                    fault.skip -= 1
+                    continue
+                fault.times -= 1
+                self.faults = [other for other in self.faults if other.times]
+                return fault
+        return None
+
+    def is_reachable(self) -> bool:
+        """Return True if the running configuration lets a new connection in."""
+        with self.access() as datastores:
+            return self.management is None or self.management.is_open(datastores.running.get("native", {}))
+
+    def has_pending_commit(self) -> bool:
+        with self.access() as datastores:
+            return datastores.pending is not None
+
+    def open_session(self, disconnect: Callable[[], None]) -> int:
+        with self._mutex:
+            self._last_session_id += 1
+            self._sessions[self._last_session_id] = disconnect
+            return self._last_session_id
+
+    def end_session(self, session_id: int) -> None:
+        with self.access() as datastores:
+            datastores.end_session(session_id)
+            self._sessions.pop(session_id, None)
+            self._mutex.notify_all()
+
+    def end_sessions(self) -> None:
+        """Disconnect every session and release what it holds."""
+        with self._mutex:
+            for session_id, disconnect in list(self._sessions.items()):
+                disconnect()
+                self.end_session(session_id)
+
+    def wait_until_idle(self, timeout_s: float = 30.0) -> bool:
+        """Block until the switch has noticed the end of every session; returns False after the timeout."""
+        with self._mutex:
+            return self._mutex.wait_for(lambda: not self._sessions, timeout_s)
