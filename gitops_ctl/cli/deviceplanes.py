@@ -5,6 +5,7 @@ import secrets
 import uuid
 from collections.abc import Callable
 from contextlib import AbstractContextManager, closing, nullcontext
+from pathlib import Path
 
 from gitops_ctl.cli.devicesettings import Settings
 from gitops_ctl.device.addresses import AddressRules
@@ -101,18 +102,19 @@ def make_room(served: Served, settings: Settings, journal: Journal | None) -> Ne
 class NetworkWorker:
     """The network plane: upgrades and device configuration, which share devices, credentials and the mutation Lease."""
 
-    def __init__(self, room: NetworkRoom, settings: Settings, metrics: DeviceMetrics) -> None:
+    def __init__(self, room: NetworkRoom, metrics: DeviceMetrics, *, netconf: NetconfClient, volume: Path) -> None:
         equipment = room.equipment
         self.room = room
         self.configs = ConfigController(
             ConfigDependencies(
                 devices=room,
-                netconf=NetconfClient(),
+                netconf=netconf,
                 events=EventRecorder(equipment.client, instance=equipment.who.pod_name, controller=_CONTROLLER),
-                load_mask_key=MaskKeyFile(settings.journal_dir).load,
+                load_mask_key=MaskKeyFile(volume).load,
                 observe_write=metrics.observe_config_write,
             )
         )
+        metrics.count_configs = self.configs.count_phases
 
     async def run(self) -> None:
         """Run both until `stop`; if one fails, end the other."""
@@ -136,9 +138,7 @@ def add_configuration(
     """Return what the process runs: on the network plane, the room together with the IOSXEConfig controller."""
     if isinstance(room, NodeRoom):
         return room
-    worker = NetworkWorker(room, settings, metrics)
-    metrics.count_configs = worker.configs.count_phases
-    return worker
+    return NetworkWorker(room, metrics, netconf=NetconfClient(), volume=settings.journal_dir)
 
 
 def new_uuid() -> str:

@@ -14,12 +14,9 @@ from gitops_ctl.device.netconf import Endpoint
 from gitops_ctl.device.worker.place import Place
 from gitops_ctl.fleet.identity import canonical_identity
 from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
-from gitops_ctl.iosxe.worker.model import ConfigBlocked
+from gitops_ctl.iosxe.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.iosxe.worker.transaction import read_running
 from gitops_ctl.iosxe.worker.transaction_model import Observation, Reason
-
-_REFUSED_RETRY_S = 300.0
-"""A refused login is retried slowly, or the device would lock the account."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,7 +48,7 @@ class DeviceAccess:
             self.deps.equipment.counted("config", False)
             if isinstance(error, TransientError):
                 raise ConfigBlocked(Reason.UNREACHABLE.value, error.message) from None
-            raise ConfigBlocked(error.reason, error.message, retry_s=_REFUSED_RETRY_S) from None
+            raise ConfigBlocked(error.reason, error.message, retry_s=LOGIN_RETRY_S) from None
 
 
 @asynccontextmanager
@@ -61,9 +58,10 @@ async def access_device(deps: ConfigDependencies, key: NamespacedName) -> AsyncI
     Raises:
         ConfigBlocked: the device is gone, is being upgraded, or has no usable credentials.
     """
-    poll_s = deps.equipment.intervals.worker_poll_s
     place = deps.devices.find_place(key)
-    missing = ConfigBlocked("DeviceNotFound", f"CiscoDevice {key} does not exist or is retired", retry_s=poll_s)
+    missing = ConfigBlocked(
+        "DeviceNotFound", f"CiscoDevice {key} does not exist or is retired", retry_s=CLUSTER_RETRY_S
+    )
     if place is None:
         raise missing
     async with place.turn:
@@ -72,13 +70,13 @@ async def access_device(deps: ConfigDependencies, key: NamespacedName) -> AsyncI
             raise missing
         if device.session is not None and device.session.phase != "Settled":
             message = f"software upgrade {device.session.operation.name} holds the device"
-            raise ConfigBlocked("UpgradeInProgress", message, phase="LeaseBlocked", retry_s=poll_s)
+            raise ConfigBlocked("UpgradeInProgress", message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S)
         material = place.material
         if material is None or material.made_for != (device.uid, device.generation):
             try:
                 material = await place.reload()
             except GitopsError as error:
-                raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=poll_s) from None
+                raise ConfigBlocked("CredentialsUnusable", error.message, retry_s=CLUSTER_RETRY_S) from None
         if material.endpoint is None:
-            raise ConfigBlocked("CredentialsUnusable", material.problem, retry_s=poll_s)
+            raise ConfigBlocked("CredentialsUnusable", material.problem, retry_s=CLUSTER_RETRY_S)
         yield DeviceAccess(deps, place, material.endpoint, device.physical_identity)

@@ -10,6 +10,8 @@ from gitops_ctl.core.conditions import listed
 from gitops_ctl.kube.events import EventKind
 
 _SUCCESS_REASONS: Final = {"Change": "Applied", "Drift": "DriftRepaired", "SecretRotation": "SecretRotated"}
+# Access to a new Secret always lags a moment behind the spec that names it.
+_PROGRESS_REASONS: Final = frozenset({"Progressing", "Saving", "Verifying", "GrantPending", "SecretForbidden"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,11 +55,7 @@ def _has_new_drift(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> bool:
 
 def _needs_attention(status: IOSXEConfigStatus, ready: ConditionEntry) -> bool:
     """Leave out progress, and the reasons of a grant, which the manager announces itself."""
-    if (
-        ready.status == "True"
-        or status.attempt
-        or ready.reason in ("Progressing", "Saving", "Verifying", "GrantPending")
-    ):
+    if ready.status == "True" or status.attempt or ready.reason in _PROGRESS_REASONS:
         return False
     return status.grant is None or ready.reason != status.grant.reason
 

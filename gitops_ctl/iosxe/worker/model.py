@@ -1,13 +1,19 @@
 """Values that the parts of the configuration worker exchange."""
 
 from dataclasses import dataclass
-from typing import Literal
+from typing import Final, Literal
 
 import msgspec
 
 from gitops_ctl.api.cisco.iosxe_config_status import Phase
 
 Trigger = Literal["Change", "Drift", "SecretRotation"]
+
+DEVICE_RETRY_S: Final = (2.0, 300.0)
+CLUSTER_RETRY_S: Final = (2.0, 15.0)
+"""For a cause in the cluster, where another try costs the device nothing."""
+LOGIN_RETRY_S: Final = (300.0, 300.0)
+"""A refused login is retried slowly, or the device would lock the account."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,10 +30,12 @@ class ConfigBlocked(Exception):
     """A reconcile cannot go on for a cause that may clear without a new spec. Nothing was written to the device.
 
     Attributes:
-        retry_s: when to try again; None means with exponential backoff.
+        retry_s: the first and the longest delay of the exponential backoff.
     """
 
-    def __init__(self, reason: str, message: str, *, phase: Phase = "Pending", retry_s: float | None = None) -> None:
+    def __init__(
+        self, reason: str, message: str, *, phase: Phase = "Pending", retry_s: tuple[float, float] = DEVICE_RETRY_S
+    ) -> None:
         super().__init__(message)
         self.readiness = Readiness(phase, reason, message)
         self.retry_s = retry_s

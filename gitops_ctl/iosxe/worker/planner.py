@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from lxml import etree
 
-from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, ConsentType, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import MAX_OWNERSHIP_LENGTH, ChangeCounts, ConsentType, PublishedPlan
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
@@ -143,13 +143,13 @@ class ConfigPlanner:
                 reverse_edit=build_reverse_edit(plan) if needs_reverse else None,
                 cli=comparison.cli,
             )
-            return change, encode_ownership(plan.pending_ownership)
+            return change, _encode_within_limit(plan.pending_ownership)
 
         return await self._run(prepare)
 
     async def settle(self, plan: Plan, native: etree._Element | None) -> str:
         """Return the ownership of a device that has the plan's configuration."""
-        return await self._run(lambda: encode_ownership(settle_ownership(plan, parse_native(native, self.mask))))
+        return await self._run(lambda: _encode_within_limit(settle_ownership(plan, parse_native(native, self.mask))))
 
     async def hash_spec(self) -> str:
         """Return the digest of what the spec puts on the device."""
@@ -166,6 +166,16 @@ class ConfigPlanner:
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)
+
+
+def _encode_within_limit(ownership: Ownership) -> str:
+    text = encode_ownership(ownership)
+    if len(text) > MAX_OWNERSHIP_LENGTH:
+        raise InvalidSpec(
+            f"the record of what this object owns takes {len(text)} bytes, and status holds {MAX_OWNERSHIP_LENGTH}; "
+            "move some top-level keys to a second IOSXEConfig"
+        )
+    return text
 
 
 def _is_incomparable(change: Change) -> bool:

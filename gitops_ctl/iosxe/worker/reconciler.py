@@ -34,7 +34,7 @@ from gitops_ctl.iosxe.worker.decision import (
 )
 from gitops_ctl.iosxe.worker.dependencies import ConfigDependencies
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess, access_device
-from gitops_ctl.iosxe.worker.model import ConfigBlocked, Readiness, Trigger, WriteRecord, decode_record
+from gitops_ctl.iosxe.worker.model import DEVICE_RETRY_S, ConfigBlocked, Readiness, Trigger, WriteRecord, decode_record
 from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.secret_refs import read_secret_values
 from gitops_ctl.iosxe.worker.store import CONFIG_RESOURCE, ConfigStore
@@ -42,8 +42,6 @@ from gitops_ctl.iosxe.worker.writer import DeviceWriter, PlanOutdated, encode_fi
 
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
-_FIRST_RETRY_S: Final = 2.0
-_MAX_RETRY_S: Final = 300.0
 _STARTUP_POLL_S: Final = 0.5
 _MAX_RELEASE_LENGTH: Final = 32
 
@@ -147,10 +145,10 @@ class _Reconcile:
             async with access_device(self._deps, self._device_key) as device:
                 return await self._check(device, planner)
         except PlanOutdated:
-            return self._back_off()
+            return self._back_off(*DEVICE_RETRY_S)
         except ConfigBlocked as blocked:
             await self._report_unsent("Blocked", blocked.readiness)
-            return blocked.retry_s or self._back_off()
+            return self._back_off(*blocked.retry_s)
         except InvalidSpec as invalid:
             await self._report_unsent("Failed", Readiness("Failed", INVALID_REASON, str(invalid), "Stalled"))
             return self._draw_interval()
@@ -261,8 +259,7 @@ class _Reconcile:
         await store.report(status, describe_failure(failure) if failure else readiness)
 
     async def _create_planner(self) -> ConfigPlanner:
-        poll_s = self._equipment.intervals.worker_poll_s
-        secrets = await read_secret_values(self._equipment.secrets, self._store.spec.secret_refs, retry_s=poll_s)
+        secrets = await read_secret_values(self._equipment.secrets, self._store.spec.secret_refs)
         return ConfigPlanner(
             self._store,
             secrets,
@@ -297,6 +294,6 @@ class _Reconcile:
     def _draw_interval(self) -> float:
         return self._interval_s * (1 - JITTER * self._equipment.client.draw())
 
-    def _back_off(self) -> float:
+    def _back_off(self, first_s: float, longest_s: float) -> float:
         self._schedule.failures += 1
-        return float(min(_MAX_RETRY_S, self._interval_s, _FIRST_RETRY_S * 2 ** min(self._schedule.failures - 1, 10)))
+        return float(min(longest_s, first_s * 2 ** min(self._schedule.failures - 1, 10)))

@@ -5,12 +5,10 @@ from collections.abc import Mapping, Sequence
 from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE, ConfigSecretRef
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.device.worker.secretreader import SecretReader, SecretSeen
-from gitops_ctl.iosxe.worker.model import ConfigBlocked
+from gitops_ctl.iosxe.worker.model import CLUSTER_RETRY_S, ConfigBlocked
 
 
-async def read_secret_values(
-    reader: SecretReader, refs: Sequence[ConfigSecretRef], *, retry_s: float
-) -> Mapping[str, str]:
+async def read_secret_values(reader: SecretReader, refs: Sequence[ConfigSecretRef]) -> Mapping[str, str]:
     """Return each value by its pointer. Every Secret is read once.
 
     Raises:
@@ -24,14 +22,14 @@ async def read_secret_values(
                 found[ref.name] = await reader.read(ref.name)
             except Forbidden:
                 message = f"Secret {ref.name} cannot be read yet; the manager gives access once Git declares this spec"
-                raise ConfigBlocked("SecretForbidden", message) from None
-        values[ref.pointer] = _extract_value(found[ref.name], ref, retry_s)
+                raise ConfigBlocked("SecretForbidden", message, retry_s=CLUSTER_RETRY_S) from None
+        values[ref.pointer] = _extract_value(found[ref.name], ref)
     return values
 
 
-def _extract_value(secret: SecretSeen | None, ref: ConfigSecretRef, retry_s: float) -> str:
+def _extract_value(secret: SecretSeen | None, ref: ConfigSecretRef) -> str:
     def block(reason: str, problem: str) -> ConfigBlocked:
-        return ConfigBlocked(reason, f"{ref.pointer}: Secret {ref.name} {problem}", retry_s=retry_s)
+        return ConfigBlocked(reason, f"{ref.pointer}: Secret {ref.name} {problem}", retry_s=CLUSTER_RETRY_S)
 
     if secret is None:
         raise block("SecretMissing", f"does not exist; create it with type {CONFIG_SECRET_TYPE} and key {ref.key}")

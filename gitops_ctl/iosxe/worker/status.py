@@ -177,16 +177,12 @@ def record_write(
 
 
 def _build_drift_entry(change: Change) -> DriftEntry:
-    desired, observed = (
-        None if value is None else cut(str(value), limit=MAX_DRIFT_VALUE_LENGTH)
-        for value in (change.desired, change.observed)
-    )
     return DriftEntry(
         operation=change.operation,
         pointer=cut(change.pointer, limit=MAX_PATH_LENGTH),
         path=cut(change.path, limit=MAX_PATH_LENGTH),
-        desired=desired,
-        observed=observed,
+        desired=cut(change.desired, limit=MAX_DRIFT_VALUE_LENGTH) or None,
+        observed=cut(change.observed, limit=MAX_DRIFT_VALUE_LENGTH) or None,
     )
 
 

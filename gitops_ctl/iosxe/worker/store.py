@@ -126,8 +126,14 @@ def build_status_patch(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> JsonOb
         if value != before.get(name):
             is_object = isinstance(value, dict)
             patch[name] = {**dict.fromkeys(object_at(before, name)), **object_at(after, name)} if is_object else value
-    if patch.keys() == {"lastDeviceCheck"} and old.last_device_check and new.last_device_check:
-        age = from_rfc3339(new.last_device_check) - from_rfc3339(old.last_device_check)
-        if 0 <= age.total_seconds() < CHECK_TIME_REFRESH_S:
-            return {}
-    return patch
+    return {} if patch.keys() == {"lastDeviceCheck"} and _is_check_time_recent(old, new) else patch
+
+
+def _is_check_time_recent(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> bool:
+    if old.last_device_check is None or new.last_device_check is None:
+        return False
+    stored, grant = from_rfc3339(old.last_device_check), old.grant
+    if grant is not None and grant.state == "Waiting" and grant.since and from_rfc3339(grant.since) >= stored:
+        # The manager takes a check after its decision as the sign that the worker is back.
+        return False
+    return 0 <= (from_rfc3339(new.last_device_check) - stored).total_seconds() < CHECK_TIME_REFRESH_S

@@ -8,6 +8,7 @@ configuration.
 import asyncio
 from collections import Counter
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -25,6 +26,7 @@ from gitops_ctl.kube.workqueue import WorkQueue
 
 MAX_CONCURRENT_RECONCILES: Final = 16
 _PAGE_SIZE: Final = 20
+_FLUSH_S: Final = 2.0
 _DEVICE_INDEX: Final = "device"
 
 
@@ -74,6 +76,8 @@ class ConfigController:
         )
         try:
             await controller.run_over(self._informer)
+            with suppress(TimeoutError):
+                await asyncio.wait_for(self._deps.events.flush(), _FLUSH_S)
         finally:
             planning.shutdown(wait=False, cancel_futures=True)
             sending.cancel()

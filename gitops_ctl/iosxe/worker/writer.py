@@ -4,6 +4,7 @@ import base64
 import math
 import zlib
 from collections.abc import Awaitable, Iterable
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -12,14 +13,13 @@ from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device.worker.maintenance import LeaseUnavailable, hold_for_write, release_after_write
 from gitops_ctl.iosxe.worker.cli_blocks import mark_blocks
 from gitops_ctl.iosxe.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess
 from gitops_ctl.iosxe.worker.model import ConfigBlocked, Readiness, WriteRecord, encode_record
-from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner
+from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.refusal import locate_refusal
 from gitops_ctl.iosxe.worker.status import FinishedWrite, record_write
 from gitops_ctl.iosxe.worker.store import ConfigStore
@@ -109,7 +109,8 @@ class DeviceWriter:
         if self._locked is not None and outcome.result is Result.APPLIED:
             comparison = self._locked.comparison
             after = outcome.running if comparison.changes else comparison.observation.native
-            ownership = await planner.settle(comparison.plan, after)
+            with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
+                ownership = await planner.settle(comparison.plan, after)
         if outcome.result is Result.REJECTED:
             pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message)
         return await self._finish(
@@ -132,7 +133,7 @@ class DeviceWriter:
         started_s = clock.boot_s()
         try:
             outcome = await transaction
-        except (PlanOutdated, ConfigBlocked, GitopsError):
+        except Exception:
             if not self._store.status.attempt:
                 await self._release_lease()
             raise
