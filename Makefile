@@ -1,7 +1,7 @@
 # The targets of a day.  `make` alone prints them; each makes .venv from the lock file first when that is needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-cni demo-topology demo-rollout test test-tools check sim faults bench soak peers conformance docs
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout test test-tools check sim faults bench soak peers conformance docs
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -12,7 +12,8 @@ SPREAD := -n 4 --dist loadfile --no-loadscope-reorder
 export PYTHONDONTWRITEBYTECODE :=
 
 help:
-	@echo 'make demo          the main job on this machine, from signed commits to Ready objects'
+	@echo 'make demo          the main job on this machine: Network as Code goes from a signed commit to three switches'
+	@echo 'make demo-lab      Kubernetes objects from signed commits: drift, a refused commit, a prune'
 	@echo 'make demo-cni      a cluster moves from kube-proxy to Cilium and back, with pull requests on a real Gitea'
 	@echo 'make demo-topology racks come into an inventory in Git, with a real Kueue and Node Feature Discovery'
 	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
@@ -37,6 +38,9 @@ test-tools:
 
 demo: .venv/.runtime
 	@$(BIN)/gitops-ctl demo
+
+demo-lab: .venv/.runtime
+	@$(BIN)/gitops-ctl demo lab
 
 demo-cni: .venv/.runtime
 	@$(BIN)/gitops-ctl demo cni

@@ -45,7 +45,7 @@ rules:
   - {paths: ["clusters/**"], verbs: [consent], roles: [approver]}
   # Who consents to a switch may also write down what it is to be; without this a platform author writes it, before or after.
   - {paths: ["clusters/north/cluster.yaml"], verbs: [edit], roles: [platform, approver]}
-  - {paths: ["clusters/lab/config/**", "clusters/lab/devices/**"], verbs: [edit, delete], roles: [network]}
+  - {paths: ["network/**", "clusters/campus/configs/**", "clusters/lab/config/**", "clusters/lab/devices/**"], verbs: [edit, delete], roles: [network]}
   - {paths: ["clusters/**", "values/**", "README.md"], verbs: [edit, delete], roles: [platform]}
   # Who steers a switch that runs: resume, cancel, break its lock.
   - {kinds: [TalosCluster.ichor.maesh.dev], verbs: [control], roles: [platform]}
@@ -56,4 +56,7 @@ rules:
   - {paths: ["clusters/campus/rollouts/**"], verbs: [recover], roles: [network, approver, policy-admin], threshold: 2}
   - {paths: ["clusters/campus/inventory/**"], verbs: [topology], roles: [platform]}
   - {paths: ["clusters/campus/policy/**"], verbs: [policy], roles: [platform]}
+  # Device configuration: the network changes it; CLI blocks, a mass removal and an unprotected management change need an approver.
+  - {paths: ["clusters/campus/configs/**"], verbs: [cli, mass-removal, management-change], roles: [approver]}
+  - {paths: ["clusters/campus/configs/**"], verbs: [enforce, secret], roles: [network]}
   - {verbs: [merge], roles: [network, platform, approver]}

@@ -22,7 +22,6 @@ from gitops_ctl.local.certificates import write_private
 from gitops_ctl.local.supervise import ProcessSpec
 from gitops_ctl.local.tokens import request_token
 
-PLANES: Final = ("network", "node")
 _TOKEN_S: Final = 3600
 _READY_S: Final = 120.0
 _POLL_S: Final = 0.2

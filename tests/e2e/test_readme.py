@@ -10,13 +10,26 @@ from pathlib import Path
 
 import pytest
 
-from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.local.gitserver import git_binary
 from tests.support.processes import processes_of, until
 from tests.support.switch_demo import assert_told
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
 
-STORY = (
+CAMPUS_STORY = (
+    "control plane: Kubernetes v",
+    "3 created, 0 changed",
+    "access-c1 has VLANs 10 (users), 20 (voice)",
+    "access-c1 has VLANs 10 (users), 20 (voice), 30 (printers)",
+    "DriftDetected access-b1",
+    "DriftRepaired access-b1",
+    "CommitFailed",
+    "ManagementPathLost",
+    "network-author: Revert",
+    "PathNotAuthorised",
+    "Everything came as it was claimed.",
+)
+LAB_STORY = (
     "control plane: Kubernetes v",
     "Git server: https://",
     "1. A platform author has signed and pushed; the source is pinned and applied",
@@ -29,15 +42,20 @@ STORY = (
     "6. The network author removes a site",
     "Everything came as it was claimed.",
 )
-"""Lines of the story, in their order."""
+"""Lines of each story, in their order."""
 
 
-def test_the_demo_of_the_readme_tells_its_story_and_leaves_nothing_behind(tmp_path: Path) -> None:
-    begun_s = SystemClock().boot_s()
+@pytest.mark.parametrize(("arguments", "story"), [((), CAMPUS_STORY), (("lab",), LAB_STORY)], ids=["campus", "lab"])
+def test_the_demo_needs_only_git_tells_its_story_and_leaves_nothing_behind(
+    tmp_path: Path, arguments: tuple[str, ...], story: tuple[str, ...]
+) -> None:
+    programs = tmp_path / "bin"
+    programs.mkdir()
+    (programs / "git").symlink_to(git_binary())
     done = subprocess.run(
-        [sys.executable, "-m", "gitops_ctl", "demo"],
+        [sys.executable, "-m", "gitops_ctl", "demo", *arguments],
         cwd=tmp_path,
-        env={**os.environ, "XDG_STATE_HOME": str(tmp_path / "state"), "HOME": os.environ["HOME"]},
+        env={**os.environ, "XDG_STATE_HOME": str(tmp_path / "state"), "PATH": str(programs)},
         capture_output=True,
         text=True,
         timeout=500,
@@ -45,10 +63,9 @@ def test_the_demo_of_the_readme_tells_its_story_and_leaves_nothing_behind(tmp_pa
     )
     told = done.stdout
     assert done.returncode == 0, f"{told[-4000:]}\n{done.stderr[-4000:]}"
-    assert_told(told, STORY)
+    assert_told(told, story)
     assert "Traceback" not in done.stderr
     until(lambda: not processes_of(str(tmp_path)), what="no process of the demo is left", timeout_s=15)
-    assert SystemClock().boot_s() - begun_s < 500
 
 
 def test_the_readme_names_the_commands_that_are_tried_here() -> None:

@@ -6,6 +6,8 @@ from functools import partial
 
 import click
 
+from gitops_ctl.cli.demo.campus.environment import start_campus
+from gitops_ctl.cli.demo.campus.story import CampusStory
 from gitops_ctl.cli.demo.cni.story import SwitchStory
 from gitops_ctl.cli.demo.cni.world import cni_world
 from gitops_ctl.cli.demo.lab.story import LabStory
@@ -25,7 +27,10 @@ _keep = click.option("--keep", is_flag=True, help="Leave everything running unti
 @_keep
 @click.pass_context
 def demo(context: click.Context, *, keep: bool) -> None:
-    """Show the main job: from a signed commit to the cluster, and what is refused on the way."""
+    """Show the main job: Network as Code goes from a signed commit to three switches.
+
+    Kubernetes, the manager and the network worker are real; the switches are simulated.
+    """
     # SIGTERM ends it as Ctrl-C does: its folder, which holds keys, is removed.
     # A job in the background of a script inherits SIGINT as ignored.
     for number, handler in (
@@ -36,9 +41,16 @@ def demo(context: click.Context, *, keep: bool) -> None:
     for warning in assets_warnings():
         say(warning, err=True)
     if context.invoked_subcommand is None:
-        asyncio.run(play("demo", lab_world, LabStory, keep=keep, say=_tell))
+        asyncio.run(play("demo", start_campus, CampusStory, keep=keep, say=_tell))
     elif keep:
         raise click.UsageError(f"--keep belongs behind {context.invoked_subcommand}")
+
+
+@demo.command()
+@_keep
+def lab(*, keep: bool) -> None:
+    """Apply Kubernetes objects from signed commits: drift is repaired, a commit is refused, a removal is pruned."""
+    asyncio.run(play("demo lab", lab_world, LabStory, keep=keep, say=_tell))
 
 
 @demo.command()

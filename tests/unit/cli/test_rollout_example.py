@@ -15,7 +15,7 @@ ROLLOUT = "clusters/campus/rollouts/to-17-18.yaml"
 @pytest.fixture(autouse=True)
 def _checkout(tmp_path, monkeypatch):
     root = tmp_path / "repo"
-    for part in (".gitops-ctl", "clusters/campus"):
+    for part in (".gitops-ctl", "clusters/campus", "network"):
         shutil.copytree(EXAMPLES / part, root / part)
     subprocess.run(["git", "init", "-q", str(root)], check=True)
     monkeypatch.chdir(root)

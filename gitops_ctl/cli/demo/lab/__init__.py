@@ -1,1 +1,1 @@
-"""`gitops-ctl demo`: from a signed commit to the cluster."""
+"""`gitops-ctl demo lab`: from a signed commit to the cluster."""

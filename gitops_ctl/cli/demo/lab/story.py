@@ -1,4 +1,4 @@
-"""`gitops-ctl demo`: the main job on this machine, with real components, told step by step.
+"""`gitops-ctl demo lab`: Kubernetes objects from Git, with real components, told step by step.
 
 A Git server, a real API server and the manager with its shipped rights; signed commits become Ready objects, a drift is
 repaired, an unauthorised commit is refused with its reason, a removal is pruned.
@@ -12,7 +12,7 @@ from gitops_ctl.cli.demo.world import World
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.jsonvalue import EMPTY, object_at, text_at
 
-_SITE_A = "ConfigMap/network/site-a-core"
+_SITE_A = "ConfigMap/network/site-a-targets"
 
 
 class LabStory:
@@ -45,12 +45,12 @@ class LabStory:
 
     async def drifted(self) -> None:
         world = self._world
-        path = "/api/v1/namespaces/network/configmaps/site-a-core"
+        path = "/api/v1/namespaces/network/configmaps/site-a-targets"
         before = text_at(await world.client.get(path), "data", "config.yaml")
         world.kubectl(
             "patch",
             "configmap",
-            "site-a-core",
+            "site-a-targets",
             "-n",
             "network",
             "--type=merge",
@@ -91,9 +91,9 @@ class LabStory:
         commit = await world.commit("Site B is closed", author=NETWORK)
 
         async def gone() -> bool:
-            return await world.client.find("/api/v1/namespaces/network/configmaps/site-b-core") is None
+            return await world.client.find("/api/v1/namespaces/network/configmaps/site-b-targets") is None
 
-        await world.until("ConfigMap/network/site-b-core is pruned", gone)
+        await world.until("ConfigMap/network/site-b-targets is pruned", gone)
         await world.until_applied(f"{commit[:12]} is applied")
         await world.status()
 

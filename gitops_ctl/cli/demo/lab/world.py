@@ -1,4 +1,4 @@
-"""The world of `gitops-ctl demo`: control plane, manager, a Git server, and the example's lab."""
+"""The world of `gitops-ctl demo lab`: control plane, manager, a Git server, and the example's lab."""
 
 from typing import Final
 

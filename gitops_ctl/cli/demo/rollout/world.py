@@ -5,10 +5,8 @@ the Pods of the workers run is simulated.
 """
 
 from collections.abc import AsyncIterator, Sequence
-from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.cli.demo.chart import load_topology_objects
 from gitops_ctl.cli.demo.forge import ForgeRepository, ForgeWorld, on_forge
 from gitops_ctl.cli.demo.rollout.repository import (
     FIRST,
@@ -19,10 +17,16 @@ from gitops_ctl.cli.demo.rollout.repository import (
     write_fleet,
 )
 from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
+from gitops_ctl.cli.demo.workers import (
+    CLUSTER_OPTIONS,
+    build_manager_process,
+    build_worker_processes,
+    install_topology,
+    start_manager,
+)
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at
-from gitops_ctl.local.controlplane import Options, issue_kubeconfig
-from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
-from gitops_ctl.local.product import PRODUCT_MANAGER, LocalManager, install_product, manager_process
+from gitops_ctl.local.deviceworkers import Workplace
+from gitops_ctl.local.product import install_product
 from gitops_ctl.local.supervise import ProcessSpec
 from gitops_ctl.local.switches import Switch, Switches
 
@@ -30,9 +34,7 @@ FAILING: Final = "access-a2"
 """The switch that does not boot the second image."""
 FEW: Final = ("access-a1", "access-a2", "access-b1", "access-b3", "access-c3")
 """The fewest that tell the same story: the canaries, the one that fails, and two of the risk group that only it keeps apart."""
-_NODE: Final = "host-1"
 _ALLOW: Final = "--image-source-allow=127.0.0.0/8"
-_MANAGER: Final = ("--managed-topology", "--worker-image=gitops-ctl:demo", _ALLOW)
 _WORKERS: Final = {"network": ("--start-spread=1", "--worker-poll=1", _ALLOW), "node": ("--start-spread=1",)}
 """A switch tells nobody that it has booted, so it is asked often; every other wait ends by a watch."""
 _DEVICES: Final = f"/apis/cisco.vk/v1alpha1/namespaces/{NAMESPACE}/ciscodevices"
@@ -62,9 +64,7 @@ async def rollout_world(stage: Stage, *, small: bool) -> RolloutWorld:
     fleet = example_switches({FAILING: (SECOND.image.version,)})
     world = await rollout_site(stage, [one for one in fleet if one.name in FEW or not small])
     stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
-    manager = LocalManager(rollout_manager(world.cluster), clock=stage.clock, on_change=lambda _pid, _exit: None)
-    stage.stack.push_async_callback(manager.stop)
-    await manager.start()
+    await start_manager(stage, rollout_manager(world.cluster))
     async for worker in rollout_workers(stage, world.cluster, world.switches):
         await stage.spawn(worker)
     return world
@@ -72,7 +72,7 @@ async def rollout_world(stage: Stage, *, small: bool) -> RolloutWorld:
 
 async def rollout_cluster(stage: Stage) -> Cluster:
     """Start control plane and forge, with the data that they had when they were stopped."""
-    return await stage.cluster("system", Options(nodes=1, node_names=(_NODE,), durable=False), forge=True)
+    return await stage.cluster("system", CLUSTER_OPTIONS, forge=True)
 
 
 async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
@@ -93,47 +93,18 @@ async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
 
 
 async def _install(cluster: Cluster, switches: Switches) -> None:
-    """The part of the chart that managed topology switches on, the Secrets of the switches, and a volume for the journal."""
-    await cluster.apply(load_topology_objects(), manager=PRODUCT_MANAGER)
+    """Managed topology, and the Secrets of the switches."""
+    await install_topology(cluster)
     logins = (secret(NAMESPACE, name, switches.login(name)) for name in switches.ports)
-    await cluster.apply((secret(NAMESPACE, "access-tls", switches.tls()), *logins, _volume()))
-
-
-def _volume() -> JsonObject:
-    """What a storage class would make for the journal's claim."""
-    return {
-        "apiVersion": "v1",
-        "kind": "PersistentVolume",
-        "metadata": {"name": "journal"},
-        "spec": {
-            "capacity": {"storage": "1Gi"},
-            "accessModes": ["ReadWriteOnce"],
-            "hostPath": {"path": "/var/lib/gitops-ctl/journal"},
-        },
-    }
+    await cluster.apply((secret(NAMESPACE, "access-tls", switches.tls()), *logins))
 
 
 def rollout_manager(cluster: Cluster) -> ProcessSpec:
-    """The process of a manager with managed topology."""
-    plain = manager_process(cluster.folder, url=cluster.state.url, clock=cluster.client.clock)
-    return replace(plain, argv=(*plain.argv, *_MANAGER))
+    """The process of a manager that accepts images from this machine."""
+    return build_manager_process(cluster, _ALLOW)
 
 
-async def rollout_workers(stage: Stage, cluster: Cluster, switches: Switches) -> AsyncIterator[ProcessSpec]:
-    """A process for the Pod of each plane, with the token that the kubelet of its Node gets."""
-    folder, url, user = cluster.folder, cluster.state.url, f"system:node:{_NODE}"
-    kubelet = await stage.connect(
-        issue_kubeconfig(folder, "kubelet", server=url, user=user, groups=("system:nodes",), clock=stage.clock)
-    )
+def rollout_workers(stage: Stage, cluster: Cluster, switches: Switches) -> AsyncIterator[ProcessSpec]:
+    """A process for the Pod of each plane."""
     place = Workplace(NAMESPACE, stage.home, {"SSL_CERT_FILE": str(switches.authority_file)}, _WORKERS)
-    for plane in PLANES:
-        pod = await worker_pod(cluster.client, namespace=NAMESPACE, plane=plane)
-        kubeconfig = await pod_kubeconfig(
-            kubelet,
-            pod,
-            namespace=NAMESPACE,
-            server=url,
-            authority=folder.certs / "ca.crt",
-            path=stage.home / f"worker-{plane}.kubeconfig",
-        )
-        yield place.process(plane, pod, kubeconfig=kubeconfig)
+    return build_worker_processes(stage, cluster, place)

@@ -1,0 +1,25 @@
+# The role of an access switch: its VLANs, its desk ports and one uplink.
+iosxe:
+  device_groups:
+    - name: access
+      templates: [desk-ports]
+      configuration:
+        vlan:
+          vlans:
+            - {id: 10, name: users}
+            - {id: 20, name: voice}
+        interfaces:
+          ethernets:
+            - type: TenGigabitEthernet
+              id: 1/1/1
+              description: uplink of building ${building}
+              switchport: {mode: trunk}
+
+  interface_groups:
+    - name: desk
+      configuration:
+        switchport: {mode: access, access_vlan: 10, voice_vlan: 20}
+        spanning_tree: {portfast: true, bpduguard: true}
+
+  templates:
+    - {name: desk-ports, type: file, file: templates/desk-ports.tftpl}

@@ -1,0 +1,12 @@
+# Each name is that of a CiscoDevice in clusters/campus/inventory, which has the address and the credentials.
+iosxe:
+  devices:
+    - name: access-a1
+      device_groups: [access]
+      variables: {hostname: access-a1, building: A}
+    - name: access-b1
+      device_groups: [access]
+      variables: {hostname: access-b1, building: B}
+    - name: access-c1
+      device_groups: [access]
+      variables: {hostname: access-c1, building: C, desk_ports: 8}

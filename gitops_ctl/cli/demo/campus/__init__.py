@@ -1,0 +1,1 @@
+"""`gitops-ctl demo`: from Network as Code data to three switches."""
