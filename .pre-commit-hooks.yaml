@@ -1,0 +1,17 @@
+# Hooks for repositories of configuration; docs/howto/review-device-changes.md shows how to use them.
+- id: nac-resolve
+  name: gitops-ctl nac resolve
+  description: Resolve Network as Code data into one IOSXEConfig per device.
+  entry: gitops-ctl nac resolve
+  args: [., --write, resolved]
+  language: python
+  # A deleted file is not among the changed ones, and a template can have any name.
+  always_run: true
+  pass_filenames: false
+- id: check
+  name: gitops-ctl check
+  description: Check manifests and Network as Code data, and that the resolved files are up to date.
+  entry: gitops-ctl check
+  language: python
+  always_run: true
+  pass_filenames: false
