@@ -154,6 +154,8 @@ class DeviceResolver:
                 hint = "write the path relative to the Terraform root, or to the directory that holds data/"
                 raise NacError(f"the template file {reference.value!r} does not exist", reference.origin, hint=hint)
             self._sources[reference] = SourceText(read_text(self._files, path), Origin(path))
+            if not self._sources[reference].text.strip():
+                self._problems.append(build_problem("the template file is empty", Origin(path), severity="warning"))
         return self._sources[reference]
 
     def _complete(self, tree: Node, device: _Contributor) -> Node:
@@ -164,7 +166,12 @@ class DeviceResolver:
             configuration = self._label_configuration(group, f"interface group {group.name}")
             return self._renderer.render_values(configuration, device.variables)
 
+        # The output of write_model_file has only devices. Its interfaces still name the groups that were applied.
+        is_rendered = self._inventory.product.value.keys() == {"devices"} and "managed" in device.section.members
+
         def find_group(reference: Node) -> Node:
+            if is_rendered:
+                return Node({}, reference.origin)
             return render_group(find_named(self._inventory.interface_groups, reference, "interface group"))
 
         policy = device.section.members.get("interface_group_policy")

@@ -29,6 +29,9 @@ _INTEGER: Final = re.compile(r"[-+]?(?:(0b[01_]+|0o[0-7_]+|0x[0-9a-fA-F_]+)|[0-9
 _FLOAT: Final = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
 # Numbers that are probably identifiers and lose characters: 010, sub-interface 1.10, 123e4.
 _LOSSY_NUMBER: Final = re.compile(r"0[0-9]+(?:\.[0-9]+)?|[0-9]+\.0*[1-9][0-9]*0|[0-9]+[eE][0-9]+")
+# In text copied from a web page, a no-break space can take the place of YAML's own space and change the structure.
+_NO_BREAK_SYNTAX: Final = re.compile(r"(?:-|[\w-]+:)?\xa0")
+_NO_BREAK_HINT: Final = "replace the no-break spaces (U+00A0) with spaces, or put the value in quotes"
 _STANDARD: Final = "tag:yaml.org,2002:"
 _TEXT_TAGS: Final = frozenset(("!", f"{_STANDARD}str", f"{_STANDARD}timestamp", f"{_STANDARD}binary"))
 _COLLECTION_TAGS: Final = frozenset((None, "!", f"{_STANDARD}map", f"{_STANDARD}seq"))
@@ -98,8 +101,8 @@ class YamlLoader:
         except yaml.MarkedYAMLError as error:
             raise self._describe_syntax_error(error, text) from None
         except yaml.reader.ReaderError as error:
-            origin = Origin(self._file, 0 if self._locate else data.count(b"\n", 0, error.position) + 1, 1)
-            raise NacError(f"not YAML: {error.reason}", origin, hint="save the file as UTF-8 text") from None
+            origin = self._find_origin(yaml.Mark("", 0, data.count(b"\n", 0, error.position), 0, None, 0))
+            raise NacError(f"not YAML: {error.reason}", origin, hint="remove the invisible character") from None
         except UnicodeDecodeError:
             raise NacError("not YAML: the escapes of a tag are not UTF-8", Origin(self._file)) from None
         finally:
@@ -114,7 +117,9 @@ class YamlLoader:
         if "\t" in line[: mark.column + 1]:
             hint = "replace the tab with spaces"
         elif "\xa0" in text:
-            hint = "replace the no-break spaces (U+00A0) in the file with spaces"
+            hint = _NO_BREAK_HINT
+        elif line.startswith("```"):
+            hint = "remove the Markdown fence"
         elif line.lstrip().startswith("%{"):
             hint = "directives only work in a file template; give that file a name that does not end in .yaml or .yml"
         elif "${" in line:
@@ -175,6 +180,7 @@ class YamlLoader:
             if type(key) is not yaml.ScalarEvent:
                 hint = "write ${name} for a variable; {{ name }} is not a template here"
                 raise NacError("a key must be plain text", self._find_origin(key.start_mark), hint=hint)
+            self._check_spaces(key)
             member = self._build_node(self._next_event(), depth, key.start_mark)
             if key.value == "<<" and not key.style:
                 inherited.extend(member.value if type(member.value) is list else [member])
@@ -191,6 +197,11 @@ class YamlLoader:
             members = source.value | members
         return members
 
+    def _check_spaces(self, event: Any) -> None:
+        if "\xa0" in event.value and not event.style and _NO_BREAK_SYNTAX.match(event.value):
+            origin = self._find_origin(event.start_mark)
+            raise NacError("a no-break space stands where YAML needs a space", origin, hint=_NO_BREAK_HINT)
+
     def _build_scalar(self, event: Any) -> Node:
         text, mark = event.value, event.start_mark
         if self._locate:
@@ -199,6 +210,7 @@ class YamlLoader:
             origin, variables = Origin(self._file, mark.line + 1, mark.column + 1), ()
         self._size += len(text) >> 6
         if event.tag is None and not event.style:
+            self._check_spaces(event)
             value = self._read_plain(text)
             if type(value) is not str and _LOSSY_NUMBER.fullmatch(text):
                 message = "this unquoted value is read as a number, which drops its zeros or its letter e"

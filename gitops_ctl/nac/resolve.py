@@ -9,7 +9,7 @@ from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.nac.device import DeviceResolver, build_object_name
 from gitops_ctl.nac.files import ProjectFiles, RecordingFiles, read_text
 from gitops_ctl.nac.hcl.values import Budget, LimitError
-from gitops_ctl.nac.inventory import Inventory, Section, read_inventory, report_misplaced_keys
+from gitops_ctl.nac.inventory import Inventory, Section, find_named, read_inventory, report_misplaced_keys
 from gitops_ctl.nac.loader import YamlLoader
 from gitops_ctl.nac.merge import Merger
 from gitops_ctl.nac.model import FindModelType, NacError, Node, Origin, ResolvedDevice, ResolvedProject, build_problem
@@ -90,7 +90,8 @@ def _merge_documents(documents: list[Node], inputs: ProjectInputs, root: str, pr
 
 
 def _find_skipped(inventory: Inventory, inputs: ProjectInputs) -> Iterator[tuple[str, str]]:
-    wanted, wanted_groups = set(inputs.managed_devices), set(inputs.managed_device_groups)
+    wanted = {find_named(inventory.devices, one, "device").name for one in inputs.managed_devices}
+    wanted_groups = {find_named(inventory.groups, one, "device group").name for one in inputs.managed_device_groups}
     for name, device in inventory.devices.items():
         if not device.get("managed", inventory.device_defaults.get("managed", True)):
             yield name, "it has managed: false"

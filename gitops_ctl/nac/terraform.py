@@ -1,6 +1,5 @@
 """Finds the inputs of a project: from the module block of a Terraform root, or from the layout of a directory."""
 
-import json
 import posixpath
 import re
 from collections.abc import Callable, Iterator
@@ -10,8 +9,9 @@ from typing import Any, Final
 from gitops_ctl.nac.files import ProjectFiles, join_path, list_files, read_text
 from gitops_ctl.nac.hcl.expressions import Expression, Literal, Scope
 from gitops_ctl.nac.hcl.functions.catalog import build_functions
+from gitops_ctl.nac.hcl.functions.signature import to_texts
 from gitops_ctl.nac.hcl.parser import Block, parse_file
-from gitops_ctl.nac.hcl.values import Budget, HclError, UnsupportedError, to_list, to_text
+from gitops_ctl.nac.hcl.values import Budget, HclError, UnsupportedError, to_text
 from gitops_ctl.nac.model import NacError, Node, Origin
 from gitops_ctl.nac.templates import SourceText, build_node
 
@@ -36,8 +36,8 @@ class ProjectInputs:
     data_files: tuple[str, ...]
     is_terraform: bool = False
     model: Node | None = None
-    managed_devices: tuple[str, ...] = ()
-    managed_device_groups: tuple[str, ...] = ()
+    managed_devices: tuple[Node, ...] = ()
+    managed_device_groups: tuple[Node, ...] = ()
     version: str = ""
 
 
@@ -145,19 +145,19 @@ class _TerraformRoot:
     def _read_text(self, source: SourceText, block: Block, name: str) -> str:
         return str(self._evaluate(source, block.attributes.get(name, Literal(0, "")), to_text))
 
-    def _read_texts(self, source: SourceText, block: Block, name: str) -> tuple[str, ...]:
+    def _read_texts(self, source: SourceText, block: Block, name: str) -> tuple[Node, ...]:
         expression = block.attributes.get(name, Literal(0, None))
-        return tuple(self._evaluate(source, expression, lambda value: [to_text(one) for one in to_list(value or [])]))
+        texts = self._evaluate(source, expression, lambda value: to_texts(value or []))
+        return tuple(Node(text, source.find_origin(expression.offset)) for text in texts)
 
     def _read_paths(self, source: SourceText, block: Block, name: str) -> Iterator[str]:
         exists = self._files.is_file if name.endswith("_files") else self._files.is_directory
         for relative in self._read_texts(source, block, name):
-            origin = source.find_origin(block.attributes[name].offset)
-            path = join_path(self._root, relative, origin)
+            path = join_path(self._root, relative.value, relative.origin)
             if exists(path):
                 yield path
             elif name != "template_directories":  # an empty directory is not in Git, and nothing is lost without it
-                raise NacError(f"{name} names {json.dumps(relative)}, which does not exist", origin)
+                raise NacError(f"{name} names {relative.value!r}, which does not exist", relative.origin)
 
     def read_module(self) -> ProjectInputs | None:
         module = self._find_module()

@@ -26,6 +26,7 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.figures import Report, table
 from tools.bench.judging import judging
+from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.proposal import opening
 from tools.bench.rollout import rollouts
 from tools.bench.topology import topology
@@ -102,6 +103,12 @@ async def software(report: Report, sizes: Sizes, folder: Path) -> None:
     await rollouts(report, folder, share=sizes.share, rounds=sizes.rounds, window_s=window_s)
 
 
+async def network_as_code(report: Report, sizes: Sizes, folder: Path) -> None:
+    counts = [sizes.of(count) for count in (2000, 4000, 8000)]
+    await asyncio.to_thread(measure_large_device, folder, report, counts=counts, rounds=sizes.rounds)
+    await asyncio.to_thread(measure_fleet, folder / "fleet", report, devices=sizes.of(1000), rounds=sizes.rounds)
+
+
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "cold-configmaps": cold_maps,
     "cold-applications": cold_apps,
@@ -112,6 +119,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "proposal": pull_request,
     "topology": scheduling,
     "rollout": software,
+    "nac-resolve": network_as_code,
 }
 
 

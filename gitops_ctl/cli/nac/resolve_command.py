@@ -71,7 +71,8 @@ def command(path: Path, directory: Path | None, device: str | None, output: str 
     project = load_project(path, validate=device is None)
     if device is not None:
         configuration = sort_keys(select_device(project, device).configuration)
-        sys.stdout.write(json_text(configuration) if output == "json" else format_yaml(configuration))
+        text = json_text(configuration) if output == "json" else format_yaml(configuration)
+        sys.stdout.buffer.write(text.encode())  # JSON and YAML are UTF-8 in every locale
     elif directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=Format(output or "table"))
     else:

@@ -1,7 +1,9 @@
 """The function tables of the two upstream implementations."""
 
 import fnmatch
+import itertools
 import posixpath
+import re
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, Final
@@ -81,7 +83,9 @@ class _FileFunctions:
             patterns = [posixpath.normpath(one).split("/") for one in _expand_braces(pattern)]
             if any(".." in one or one.count("**") > 2 for one in patterns):
                 raise UnsupportedError("the pattern has .. or more than two **")
-            found = list_files(self._files, root) if self._files.is_directory(root) else []
+            fixed = itertools.takewhile(lambda one: not re.search(r"[*?\[{]", one), pattern.split("/")[:-1])
+            start = self.locate(posixpath.join(directory, *fixed))
+            found = list_files(self._files, start) if self._files.is_directory(start) else []
             budget.spend(len(found) * len(patterns))
             paths = (path.removeprefix(root).lstrip("/") for path in found)
             return HclSet(path for path in paths if any(_matches(path.split("/"), one) for one in patterns))

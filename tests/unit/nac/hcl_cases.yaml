@@ -1,0 +1,152 @@
+# What OpenTofu makes of each expression and template; tests/conformance/test_hcl_oracle.py asks it again.
+variables: {"n": 7, "s": "Gi1/0/1", "f": 2.5, "yes": true, "nothing": null, "ids": [10, 20, 30], "m": {"b": 2, "a": 1}, "devices": [{"name": "a", "groups": ["spine"], "lo": {"ip": "192.0.2.1"}}, {"name": "b", "groups": ["leaf"], "lo": {"ip": "192.0.2.2"}}]}
+expressions:
+  - - '[1 + 2 * 3, (1 + 2) * 3, 10 - 2 - 3, 7 / 2, 8 / 2, 0.1 + 0.2, 1e3, -n, f * 2, "3" + 4]'
+    - [7, 9, 5, 3.5, 4, 0.3, 1000, -7, 5, 7]
+  - - '[7 % 3, -7 % 3, 7 % -3, 7.5 % 2, floor(10 / 3 * 3)]'
+    - [1, -1, 1, 1.5, 10]
+  - - '[1 < 2, 2 <= 2, "10" > 9, 1 >= 2, !yes, true || false && false, 1 + 1 == 2]'
+    - [true, true, true, false, false, true, true]
+  - - '[1 == 1.0, 1 == "1", 1 == true, null == nothing, n != null, [1, "a"] == [1, "a"], m == { a = 1, b = 2 }, f == 2.5]'
+    - [true, false, false, true, true, true, true, true]
+  - - '[yes ? "a" : "b", yes ? 1 : "b", n > 9 ? 1 : n > 5 ? 2 : 3, yes ? 1 : m.missing, "true" ? 1 : 2, yes ? 1 : null]'
+    - ["a", "1", 2, 1, 1, 1]
+  - - '[ids[1], ids["2"], ids.0, m["a"], devices[0].lo.ip, devices.1.groups.0]'
+    - [20, 30, 10, 1, "192.0.2.1", "leaf"]
+  - - '[devices[*].name, devices[*].groups[0], devices.*.lo.ip, devices.*.name[0], nothing[*], n[*]]'
+    - [["a", "b"], ["spine", "leaf"], ["192.0.2.1", "192.0.2.2"], "a", [], [7]]
+  - - '[for i, id in ids : id + i if id != 20]'
+    - [10, 32]
+  - - '[for k, v in m : "${k}=${v}"]'
+    - ["a=1", "b=2"]
+  - - '{ for d in devices : d.name => d.lo.ip if contains(d.groups, "spine") }'
+    - {"a": "192.0.2.1"}
+  - - '{ for id in ids : id > 10 ? "high" : "low" => id... }'
+    - {"high": [20, 30], "low": [10]}
+  - - '[for k, v in toset(["b", "a", "b"]) : [k, v]]'
+    - [["a", "a"], ["b", "b"]]
+  - - '{ a = 1, "b c" : 2, (s) = 3, 4 = 5, with-dash = [1, 2, ], true = 1 }'
+    - {"4": 5, "Gi1/0/1": 3, "a": 1, "b c": 2, "true": 1, "with-dash": [1, 2]}
+  - - '["a\tb\n\"\\\u00e9", "$${n} %%{ x } $n 5%", "${n}", "${n}${""}", "x${"y${n}"}", "%{ if yes }1%{ endif }", "a  ${~ n ~}  b"]'
+    - ["a\tb\n\"\\é", "${n} %{ x } $n 5%", 7, "7", "xy7", "1", "a7b"]
+  - - '[try(m.c, m.a), try(ids[9], nothing.x, "z"), can(m.a), can(tonumber("x")), try(nothing, 1)]'
+    - [1, "z", true, false, null]
+  - - '[max(ids...), min(3, 1.5), abs(-2), ceil(2.1), floor(-2.1), signum(-4), pow(2, 10), log(8, 2), sum(ids), parseint("ff", 16)]'
+    - [30, 1.5, 2, 3, -3, -1, 1024, 3, 60, 255]
+  - - '[upper(s), lower(s), title("one two_three x-y"), strrev("abc"), chomp("a\n\n"), trimspace(" a "), trim("?a!", "!?"), trimprefix(s, "Gi"), trimsuffix(s, "/1")]'
+    - ["GI1/0/1", "gi1/0/1", "One Two_three X-Y", "cba", "a", "a", "a", "1/0/1", "Gi1/0"]
+  - - '[startswith(s, "Gi"), endswith(s, "2"), strcontains(s, "/0/"), split("/", s), split("", "ab"), split(",", ""), join("-", ids), join(",", ["a"], ["b"]), indent(2, "a\nb")]'
+    - [true, false, true, ["Gi1", "0", "1"], ["a", "b"], [""], "10-20-30", "a,b", "a\n  b"]
+  - - '[substr(s, 2, 3), substr(s, -3, -1), substr(s, 5, 20), substr(s, 20, 1), substr(s, 1, 0)]'
+    - ["1/0", "0/1", "/1", "", ""]
+  - - '[replace(s, "/", "_"), replace(s, "/[0-9]+/", "x"), replace(s, "/(\\d)\\/(\\d)/", "$2.$${1}"), replace("abc", "/x*/", "-"), replace("ab", "", "-")]'
+    - ["Gi1_0_1", "Gix/x/x", "Gi0.1/1", "-a-b-c-", "-a-b-"]
+  - - '[regex("[0-9]+$", s), regex("^(\\D+)(x)?", s), regex("(?P<slot>\\d)/(?P<port>\\d)$", s), regexall("[[:digit:]]", s), regexall("z", s)]'
+    - ["1", ["Gi", null], {"port": "1", "slot": "0"}, ["1", "0", "1"], []]
+  - - '[format("%d|%5d|%-5d|%05d|%+d|%.3d", n, n, n, n, n, n), format("%x %X %o %b %02x %#x", 255, 255, 8, 5, 10, 255), format("%d", "12")]'
+    - ["7|    7|7    |00007|+7|007", "ff FF 10 101 0a 0xff", "12"]
+  - - '[format("%s|%10s|%-10s|%.2s|%q|%%|%03s", n, s, s, s, s, "7"), format("%[2]s %[1]s", "a", "b"), format("%t", yes)]'
+    - ["7|   Gi1/0/1|Gi1/0/1   |Gi|\"Gi1/0/1\"|%|007", "b a", "true"]
+  - - '[format("%f %.2f %8.3f %e %g", f, f, f, f, f), format("%v %v %v %#v %v", n, s, ids, s, m)]'
+    - ["2.500000 2.50    2.500 2.500000e+00 2.5", "7 Gi1/0/1 [10,20,30] \"Gi1/0/1\" {\"a\":1,\"b\":2}"]
+  - - '[formatlist("%s-%d", "v", ids), formatlist("%s%s", ["a", "b"], ["c", "d"]), formatlist("%s", [])]'
+    - [["v-10", "v-20", "v-30"], ["ac", "bd"], []]
+  - - '[length(ids), length(m), length(s), element(ids, 4), index(ids, 20), contains(ids, "10"), contains(ids, 10), one([]), one([1])]'
+    - [3, 2, 7, 20, 1, false, true, null, 1]
+  - - '[keys(m), values(m), lookup(m, "a", 0), lookup(m, "z", 0), lookup(m, "z", null), merge(m, null, { a = 5 }), zipmap(["x", "y"], [1, 2])]'
+    - [["a", "b"], [1, 2], 1, 0, null, {"a": 5, "b": 2}, {"x": 1, "y": 2}]
+  - - '[concat(ids, ["a"]), flatten([[1, [2]], [], 3]), distinct([1, 2, 1]), distinct([1, "1"]), compact(["a", "", null, 0]), reverse(ids), sort([10, 9]), slice(ids, 1, 3), chunklist(ids, 2)]'
+    - [[10, 20, 30, "a"], [1, 2, 3], [1, 2], ["1"], ["a", "0"], [30, 20, 10], ["10", "9"], [20, 30], [[10, 20], [30]]]
+  - - '[range(3), range(1, 4), range(1, 8, 3), range(3, 0), range(1, 2, 0.5), range(2, 2)]'
+    - [[0, 1, 2], [1, 2, 3], [1, 4, 7], [3, 2, 1], [1, 1.5], []]
+  - - '[coalesce(null, "", "a"), coalesce(null, 1), coalesce(1, "a"), coalescelist([], [1]), alltrue([]), alltrue([true, "false"]), anytrue([false, true])]'
+    - ["a", 1, "1", [1], true, false, true]
+  - - '[setunion([3, 1], [2, 1]), setintersection([1, 2], [2, 3]), setsubtract(["a", "b"], ["a"]), setproduct(["a", "b"], [1, 2]), toset([10, 9, "8"])]'
+    - [[1, 2, 3], [2], ["b"], [["a", 1], ["a", 2], ["b", 1], ["b", 2]], ["10", "8", "9"]]
+  - - '[transpose({ a = ["1", "2"], b = ["2"] }), matchkeys(["a", "b"], ["x", "y"], ["y"])]'
+    - [{"1": ["a"], "2": ["a", "b"]}, ["b"]]
+  - - '[tostring(n), tostring(yes), tostring(null), tonumber("1.50"), tobool("true"), tolist([1, "a"]), tomap({ a = 1, b = "x" })]'
+    - ["7", "true", null, 1.5, true, ["1", "a"], {"a": "1", "b": "x"}]
+  - - '[cidrhost("10.0.0.0/24", 5), cidrhost("10.0.0.77/24", -2), cidrhost("2001:db8::/64", 17), cidrnetmask("10.0.0.0/20"), cidrcontains("10.0.0.0/8", "10.1.0.0/16")]'
+    - ["10.0.0.5", "10.0.0.254", "2001:db8::11", "255.255.240.0", true]
+  - - '[cidrsubnet("10.0.0.0/16", 8, n), cidrsubnet("2001:db8::/48", 16, 255), cidrsubnets("10.1.0.0/16", 4, 4, 8, 4)]'
+    - ["10.0.7.0/24", "2001:db8:0:ff::/64", ["10.1.0.0/20", "10.1.16.0/20", "10.1.32.0/24", "10.1.48.0/20"]]
+  - - '[jsonencode({ b = [1, f, null], a = "<é\">" }), jsondecode("{\"a\": [1, 2.5, null]}"), csvdecode("a,b\n1,2\n")]'
+    - ["{\"a\":\"\\u003cé\\\"\\u003e\",\"b\":[1,2.5,null]}", {"a": [1, 2.5, null]}, [{"a": "1", "b": "2"}]]
+  - - '[yamlencode(devices), yamlencode({ a = [], b = {}, c = null, d = [[1, 2], [yes]] }), yamlencode("a")]'
+    - ["- \"groups\":\n  - \"spine\"\n  \"lo\":\n    \"ip\": \"192.0.2.1\"\n  \"name\": \"a\"\n- \"groups\":\n  - \"leaf\"\n  \"lo\":\n    \"ip\": \"192.0.2.2\"\n  \"name\": \"b\"\n", "\"a\": []\n\"b\": {}\n\"c\": null\n\"d\":\n- - 1\n  - 2\n- - true\n", "\"a\"\n"]
+  - - '[yamldecode("a: [1, b]\nc: yes\nd: ~"), yamldecode(yamlencode({ a = "x\ny" }))]'
+    - [{"a": [1, "b"], "c": true, "d": null}, {"a": "x\ny"}]
+  - - '[base64encode(s), base64decode("YQ=="), urlencode("a b/c"), md5(s), sha1(s), sha256(s), basename("a/b.txt"), dirname("a/b.txt")]'
+    - ["R2kxLzAvMQ==", "a", "a+b%2Fc", "f16da3bfb21a5571be6235281ca1dc29", "e2ed85a6503a9ff61407512b74bb0677ca036e7a", "94fc8b3aa2d06ec0147c39b6c6de31790a369fba9a7ffccb26ea4ce293435a2d", "b.txt", "a"]
+invalid_expressions:
+  - 'missing'
+  - 'm.c'
+  - 'ids[3]'
+  - 'ids[-1]'
+  - 'ids[0.5]'
+  - 's.x'
+  - 'nothing + 1'
+  - 's * 2'
+  - '1 ? 2 : 3'
+  - '"a${nothing}"'
+  - '"a${ids}"'
+  - '[for x in n : x]'
+  - '{ for id in ids : "same" => id }'
+  - 'upper(ids)'
+  - 'upper("a", "b")'
+  - 'length(n)'
+  - 'format("%d", 1.5)'
+  - 'format("%s")'
+  - 'format("%s", 1, 2)'
+  - 'regex("z", s)'
+  - 'regex("(?=a)", s)'
+  - 'index(ids, 5)'
+  - 'element([], 0)'
+  - 'slice(ids, 2, 5)'
+  - 'range(1, 5, -1)'
+  - 'cidrhost("10.0.0.0/30", 4)'
+  - 'cidrsubnet("10.0.0.0/30", 4, 0)'
+  - 'tonumber("0x10")'
+  - 'try(m.c, m.d)'
+  - '''a'''
+  - '"\d"'
+  - '[1 2]'
+templates:
+  - - "plain $n 5% $${n} %%{ n }\n"
+    - "plain $n 5% ${n} %{ n }\n"
+  - - "${n} ${f} ${yes} ${1 / 4} ${10 * 100000000000}\n"
+    - "7 2.5 true 0.25 1000000000000\n"
+  - - "%{ for id in ids }\n  - ${id}\n%{ endfor }\n"
+    - "\n  - 10\n\n  - 20\n\n  - 30\n\n"
+  - - "a:\n%{ for id in ids ~}\n  - ${id}\n%{ endfor ~}\nb\n"
+    - "a:\n  - 10\n  - 20\n  - 30\nb\n"
+  - - "a:\n  %{~ for i, id in ids ~}\n  - ${i}\n  %{~ endfor ~}\nb\n"
+    - "a:\n  - 0\n  - 1\n  - 2\nb\n"
+  - - "a:\n%{~ if yes }\n  b\n%{~ endif }\n"
+    - "a:\n  b\n"
+  - - "a ${n ~}  \n\n  b\n\n  ${~ n} c\n"
+    - "a 7\n  b\n\n7 c\n"
+  - - "%{ if n > 9 }a%{ else }%{ if yes }b%{ endif }%{ endif }."
+    - "b."
+  - - "%{for k,v in m}%{for id in ids}${k}${v * id} %{endfor}%{endfor}"
+    - "a10 a20 a30 b20 b40 b60 "
+  - - "%{ for n in ids }${n}%{ endfor }${n}"
+    - "1020307"
+  - - "${ # comment\n  n /* more */ + // end\n  1 }."
+    - "8."
+  - - "${jsonencode({\n  a = 1\n  b = [\n    2,\n  ]\n})}."
+    - "{\"a\":1,\"b\":[2]}."
+  - - "${<<EOT\n  a ${n}\n  EOT\n}."
+    - "  a 7\n."
+  - - "${<<-EOT\n    a\n      ${n}\n\n    b\n    EOT\n}."
+    - "a\n  7\n\nb\n."
+  - - "a $$ b %% c $$${n} \\n \"q\""
+    - "a $$ b %% c $${n} \\n \"q\""
+invalid_templates:
+  - "%{ if yes }a"
+  - "%{ for id in ids }a%{ endif }"
+  - "%{ else }"
+  - "%{ elif yes }"
+  - "a ${n"
+  - "a ${}"

@@ -1,0 +1,130 @@
+"""Network as Code: resolving and planning one large device, and resolving a fleet in one command."""
+
+import resource
+import shutil
+import subprocess
+import sys
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+
+from gitops_ctl.cli.nac.options import resolve_files
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.plan.diff import compute_plan
+from gitops_ctl.iosxe.plan.ownership import decode_ownership
+from gitops_ctl.nac.files import DirectoryFiles
+from tools.bench.figures import Figure, Report, Target
+
+ACL_TEMPLATE = """\
+access_lists:
+  extended:
+    - name: EDGE
+      entries:
+%{ for n in range(count) ~}
+        - sequence: ${10 * (n + 1)}
+          action: permit
+          protocol: ip
+          source: {host: ${cidrhost("10.0.0.0/8", n + 1)}}
+          destination: {any: true}
+%{ endfor ~}
+"""
+
+ACCESS_TEMPLATE = """\
+interfaces:
+  ethernets:
+%{ for port in range(1, 49) ~}
+    - type: GigabitEthernet
+      id: 1/0/${port}
+      description: ${hostname} port ${port}
+      interface_groups: [access]
+%{ endfor ~}
+"""
+
+FLEET = """\
+iosxe:
+  templates: [{name: ports, type: file, file: ports.tftpl}]
+  interface_groups:
+    - name: access
+      configuration:
+        switchport: {mode: access, access_vlan: 10}
+  device_groups: [{name: ACCESS, templates: [ports]}]
+  global:
+    configuration:
+      system:
+        hostname: ${hostname}
+      vlan:
+        vlans:
+"""
+
+
+def write_files(folder: Path, files: Mapping[str, str]) -> None:
+    (folder / "data").mkdir(parents=True)
+    for name, text in files.items():
+        (folder / name).write_text(text)
+
+
+def list_vlans(count: int, members: str) -> str:
+    return "".join(f"          - {{id: {number}, {members.format(number)}}}\n" for number in range(2, count + 2))
+
+
+def build_large_device(count: int) -> dict[str, str]:
+    """Half of the entries are VLANs that two layers declare, and half are ACL entries from a file template."""
+    vlans = "    configuration:\n      vlan:\n        vlans:\n"
+    return {
+        "acl.tftpl": ACL_TEMPLATE,
+        "data/global.yaml": "iosxe:\n  templates: [{name: acl, type: file, file: acl.tftpl}]\n  global:\n"
+        + vlans
+        + list_vlans(count // 2, "name: vlan-{}"),
+        "data/core.yaml": f"iosxe:\n  devices:\n  - name: core\n    templates: [acl]\n    variables: {{count: {count // 2}}}\n"
+        + vlans
+        + list_vlans(count // 2, "shutdown: true"),
+    }
+
+
+def resolve_and_plan(folder: Path, count: int) -> float:
+    """Return the CPU time from the files to the plan for an empty device."""
+    began = time.process_time()
+    project = resolve_files(DirectoryFiles(folder), "")
+    assert not project.problems, project.problems
+    plan = compute_plan(
+        render_configuration(project.devices[0].configuration), parse_native(None), decode_ownership("")
+    )
+    used = time.process_time() - began
+    assert len(plan.changes) >= count
+    return used
+
+
+def measure_large_device(folder: Path, report: Report, *, counts: Sequence[int], rounds: int) -> None:
+    for count in (2, *counts):
+        write_files(folder / str(count), build_large_device(count))
+    resolve_and_plan(folder / "2", 2)  # loads the tables, which would flatter the growth
+    times = [[resolve_and_plan(folder / str(count), count) for count in counts] for _ in range(rounds)]
+    by_count = dict(zip(counts, zip(*times, strict=True), strict=True))
+    for count, used in by_count.items():
+        target = Target(3) if count == counts[-1] else None
+        report.add(Figure(f"resolve and plan {count} list entries, CPU", "s", used, target=target))
+    small, large = (tuple(1e6 * one / count for one in by_count[count]) for count in (counts[0], counts[-1]))
+    name = f"CPU per entry at {counts[-1]} entries"
+    report.add(Figure(name, "µs", large, small, f"at {counts[0]}", target=Target(1.3, of_ratio=True)))
+
+
+def run_resolve(folder: Path) -> float:
+    before = resource.getrusage(resource.RUSAGE_CHILDREN)
+    command = [sys.executable, "-m", "gitops_ctl", "nac", "resolve", str(folder), "--write", str(folder / "resolved")]
+    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+    after = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+
+
+def measure_fleet(folder: Path, report: Report, *, devices: int, rounds: int) -> None:
+    """Each device has a file of its own, 48 ports from a template with an interface group, and 20 VLANs."""
+    device = "iosxe:\n  devices:\n    - {{name: sw{0}, device_groups: [ACCESS], variables: {{hostname: sw{0}}}}}\n"
+    files = {f"data/sw{number}.yaml": device.format(number) for number in range(devices)}
+    write_files(folder, {**files, "ports.tftpl": ACCESS_TEMPLATE, "data/all.yaml": FLEET + list_vlans(20, "name: v{}")})
+    used = []
+    for _ in range(rounds):
+        shutil.rmtree(folder / "resolved", ignore_errors=True)
+        used.append(run_resolve(folder))
+        assert len(list((folder / "resolved").iterdir())) == devices
+    report.add(Figure(f"nac resolve --write, {devices} devices of 48 ports, CPU", "s", tuple(used)))
