@@ -57,7 +57,10 @@ def _check_name(_context: click.Context, parameter: click.Parameter, value: str)
     callback=_check_name,
     help="The Secret that holds !env and !vault values. Default: that of the existing files, or nac-secrets.",
 )
-def command(path: Path, directory: Path | None, device: str | None, output: str | None, **settings: str | None) -> None:
+@click.option("--exit-code", is_flag=True, help="Exit with 2 if a file was created, changed or removed.")
+def command(
+    path: Path, directory: Path | None, device: str | None, output: str | None, exit_code: bool, **settings: str | None
+) -> None:
     """Resolve raw Network as Code data into one configuration per device.
 
     PATH is a Terraform root, a data directory, a directory that holds data/, or one file. Without --write and --device,
@@ -66,8 +69,8 @@ def command(path: Path, directory: Path | None, device: str | None, output: str 
     options = ExportOptions(**{name: value or "" for name, value in settings.items()})
     if directory is not None and device is not None:
         raise click.UsageError("--write resolves every device, so it cannot be combined with --device")
-    if directory is None and options != ExportOptions():
-        raise click.UsageError("--namespace, --drift-policy and --secret-name need --write")
+    if directory is None and (exit_code or options != ExportOptions()):
+        raise click.UsageError("--namespace, --drift-policy, --secret-name and --exit-code need --write")
     project = load_project(path, validate=device is None)
     if device is not None:
         configuration = sort_keys(select_device(project, device).configuration)
@@ -76,7 +79,10 @@ def command(path: Path, directory: Path | None, device: str | None, output: str 
     elif directory is None:
         write_result(_list_devices(project, find_checkout(path)), form=Format(output or "table"))
     else:
-        _report_plan(_export(project, path, directory.resolve(), options), project, directory, output)
+        plan = _export(project, path, directory.resolve(), options)
+        _report_plan(plan, project, directory, output)
+        if exit_code and (plan.created or plan.changed or plan.removed):
+            raise click.exceptions.Exit(2)
 
 
 def _list_devices(project: ResolvedProject, checkout: Path) -> Result:

@@ -324,6 +324,24 @@ class For(Expression):
 
 
 @dataclass(slots=True)
+class Cached(Expression):
+    """Reuses the last value while the variables `names` are the same objects.
+
+    Fabric templates filter `GLOBAL.devices` for every device, which would take quadratic time.
+    """
+
+    expression: Expression
+    names: tuple[str, ...]
+    last: tuple[list[Any], Any] | None = None
+
+    def compute(self, scope: Scope) -> Any:
+        inputs = [scope.variables.get(name, self) for name in self.names]
+        if self.last is None or not all(map(operator.is_, inputs, self.last[0])):
+            self.last = inputs, self.expression.evaluate(scope)
+        return self.last[1]
+
+
+@dataclass(slots=True)
 class Text:
     """Literal text of a template."""
 

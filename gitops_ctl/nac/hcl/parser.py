@@ -293,6 +293,7 @@ class _Parser:
         loop.weight += self._tokens - tokens
 
     def _parse_for(self, offset: int, *, has_key: bool) -> Expression:
+        first_name = len(self.names)
         with self._parse_loop() as loop:
             self._expect(":")
             key = None
@@ -302,7 +303,10 @@ class _Parser:
             value = self._parse_expression()
             group = has_key and self._accept("...")
             condition = self._parse_expression() if self._accept_keyword("if") else None
-        return syntax.For(offset, loop, key, value, condition, group)
+        expression = syntax.For(offset, loop, key, value, condition, group)
+        if self._loop_sources:  # it may read the variable of an enclosing loop
+            return expression
+        return syntax.Cached(offset, expression, tuple(dict.fromkeys(self.names[first_name:])))
 
     def parse_template(self, end: re.Pattern[str] | None, *, dedent: bool = False) -> syntax.Template:
         state = _TemplateState(end, self.position)

@@ -131,6 +131,10 @@ def test_only_own_files_are_removed(data):
     assert sorted(read_files()) == ["leaf-1.yaml", "leaf3.yaml", "notes.yaml", "other.yaml"]
 
 
+def test_exit_code_tells_whether_a_file_changed():
+    assert (write("--exit-code"), write("--exit-code")) == (2, 0)
+
+
 def test_a_moved_project_keeps_its_files():
     write("--drift-policy", "revert")
     Path("net").rename("campus")

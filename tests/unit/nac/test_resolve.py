@@ -282,6 +282,14 @@ def test_an_error_that_many_devices_share_is_reported_once():
     assert "device a and 2 more" in find_error({"a.yaml": data}).message
 
 
+def test_a_filter_over_all_devices_is_evaluated_once(monkeypatch):
+    monkeypatch.setattr(resolve_module, "MAX_PROJECT_STEPS", 10_000)
+    configuration = {"peers": '${[for d in GLOBAL.devices : d.name if d.name == "d0"]}', "own": "${[for x in [n] : x]}"}
+    devices = [{"name": f"d{number}", "variables": {"n": number}} for number in range(100)]
+    project = resolve({"a.yaml": {"iosxe": {"global": {"configuration": configuration}, "devices": devices}}})
+    assert [device.configuration for device in project.devices] == [{"peers": ["d0"], "own": [n]} for n in range(100)]
+
+
 @pytest.mark.parametrize("limit", ["MAX_DEVICE_STEPS", "MAX_PROJECT_STEPS"])
 def test_steps_are_limited_per_device_and_per_project(monkeypatch, limit):
     monkeypatch.setattr(resolve_module, limit, 50)
