@@ -36,18 +36,19 @@ source_interface_traps_id:
   - source-interface/traps/{source_interface_traps_type:@interface}
   - source-interface/traps/{source_interface_traps_type:PortChannelSubinterface=Port-channel-subinterface}/Port-channel
 contexts: {$items: "context[name={.}]"}
+# A community and a user share one leaf. The community comes first, so that import treats the value as a secret.
 hosts:
-  - $list: host-config/ip-community[ip-address={ip}][community-or-user={user}]
-    $when: "!vrf"
-    <<: *host
   - $list: host-config/ip-community[ip-address={ip}][community-or-user={community}]
     $when: "!vrf && !user"
     <<: [*host, *community]
-  - $list: host-config/ip-vrf-community[ip-address={ip}][vrf={vrf}][community-or-user={user}]
+  - $list: host-config/ip-community[ip-address={ip}][community-or-user={user}]
+    $when: "!vrf"
     <<: *host
   - $list: host-config/ip-vrf-community[ip-address={ip}][vrf={vrf}][community-or-user={community}]
     $when: "!user"
     <<: [*host, *community]
+  - $list: host-config/ip-vrf-community[ip-address={ip}][vrf={vrf}][community-or-user={user}]
+    <<: *host
 snmp_communities:
   $list: community-config[name={name}]
   name: {$secret: true}

@@ -69,6 +69,8 @@ switchport:
     all: all
     none: none
     vlans: {$to: vlans, $convert: vlan_set}
+    ids: &moved {$unsupported: "module 1.0.0 has it below `vlans`; write `trunk_allowed_vlans: {vlans: {ids, ranges}}`"}
+    ranges: *moved
   $also: {$to: trunk/allowed/vlan/all, $when: "mode=trunk && !trunk_allowed_vlans"}
 spanning_tree:
   $at: spanning-tree
