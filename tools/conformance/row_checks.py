@@ -1,0 +1,117 @@
+"""Judges generated row cases: libyang and import one by one, netconfd in batches because its edits are slow."""
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
+from gitops_ctl.iosxe.mapping.importer import import_configuration
+from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
+from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.mapping.values import normalize_value
+from tools.conformance.apply import ManagedDevice
+from tools.conformance.libyang import LibyangValidator
+from tools.conformance.netconfd import Netconfd
+from tools.conformance.row_data import RowCase
+
+_MAX_BATCH = 64
+
+
+class RowFailure(NamedTuple):
+    """`check` is `generate`, `libyang`, `import` or `netconfd`."""
+
+    row: str
+    check: str
+    detail: str
+
+
+def check_alone(case: RowCase, libyang: LibyangValidator) -> Iterator[RowFailure]:
+    """Validate the XML of one case, and import it."""
+    if case.problem:
+        yield RowFailure(case.name, "generate", case.problem)
+        return
+    native = build_native(_render(case), redact=False)
+    if error := libyang.find_error(native):
+        yield RowFailure(case.name, "libyang", error)
+    if difference := _compare_import(case, parse_native(native)):
+        yield RowFailure(case.name, "import", difference)
+
+
+def build_batches(cases: list[RowCase]) -> list[list[RowCase]]:
+    """Group the cases that fit into one configuration."""
+    batches: list[tuple[RowCase, list[RowCase]]] = []
+    for case in cases:
+        for index, (combined, members) in enumerate(batches):
+            merged = combined.merge(case) if len(members) < _MAX_BATCH else None
+            if merged and not _has_errors(merged):
+                batches[index] = (merged, [*members, case])
+                break
+        else:
+            batches.append((case, [case]))
+    return [members for _, members in batches]
+
+
+def check_on_device(batch: list[RowCase], server: Netconfd) -> list[RowFailure]:
+    """Apply, read back and remove a batch. One that fails is halved until the failure names its row."""
+    combined = batch[0]
+    for case in batch[1:]:
+        combined = combined.merge(case) or combined
+    problem = _find_device_problem(combined, server)
+    if problem is None:
+        return []
+    if len(batch) == 1:
+        return [RowFailure(combined.name, "netconfd", problem)]
+    middle = len(batch) // 2
+    failures = [*check_on_device(batch[:middle], server), *check_on_device(batch[middle:], server)]
+    return failures or [RowFailure(batch[0].name, "netconfd", f"with the next {len(batch) - 1} rows: {problem}")]
+
+
+def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
+    if server.read() is not None:
+        server.reset()
+    device, configuration = ManagedDevice(server, case.release), case.build_configuration()
+    try:
+        is_applied = device.apply(configuration)
+        if changes := device.plan(configuration).changes:
+            return f"the second plan has {changes[0].operation} {changes[0].path}"
+        if not is_applied:
+            return "the device does not show the plan"
+        # The plan compares no secrets and no write-only values, which netconfd does return.
+        if missing := _list_nodes(_render(case)) - _list_nodes(parse_native(server.read())):
+            return f"not read back: {min(missing)}"
+        return None if device.apply({}) else "the device does not show the removal"
+    except GitopsError as error:
+        return str(error)
+
+
+def _compare_import(case: RowCase, observed: ConfigNode) -> str | None:
+    imported = import_configuration(observed, release=case.release, keep_secrets=True).configuration
+    difference = _list_nodes(observed) ^ _list_nodes(render_configuration(imported, release=case.release))
+    if difference:
+        return f"{min(difference)} differs in {imported}"
+    if _has_secret(observed) and not import_configuration(observed, release=case.release).secret_pointers:
+        return f"a secret stays in {imported}"
+    return None
+
+
+def _has_secret(node: ConfigNode) -> bool:
+    return node.secret or any(_has_secret(child) for child in node.children.values())
+
+
+def _render(case: RowCase) -> ConfigNode:
+    return render_configuration(case.build_configuration(), release=case.release)
+
+
+def _has_errors(case: RowCase) -> bool:
+    return any(item.severity == "error" for item in validate_configuration(case.build_configuration()))
+
+
+def _list_nodes(node: ConfigNode, path: str = "") -> set[str]:
+    """Return what a tree configures. Defaults and containers without presence configure nothing."""
+    nodes = set()
+    for node_id, child in node.children.items():
+        below = f"{path}/{' '.join(node_id)}"
+        if child.exists and child.schema.kind != "container" and not child.is_default:
+            nodes.add(f"{below}={normalize_value(child.schema, child.value)}" if child.value else below)
+        nodes |= _list_nodes(child, below)
+    return nodes
