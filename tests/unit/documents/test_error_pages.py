@@ -3,11 +3,13 @@
 The pages are read by people who search for a code; an example that no longer fails would mislead them.
 """
 
+import json
 import re
 from pathlib import Path
 
 import pytest
 
+from gitops_ctl.cli.main import run
 from gitops_ctl.cli.policycheck import register
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
@@ -22,6 +24,8 @@ register()
 NO_EXAMPLE = (ErrorCode.DOCUMENT_TOO_LARGE, ErrorCode.CHECK_ENDED)
 """What no document of a page can show: it would have to be as large as the limit."""
 
+RAW_DATA_CODES = [code for code in CODES if 1040 <= code.value.number <= 1044]
+
 EXAMPLE = re.compile(r'^```yaml title="([^"]+)"\n(.*?)^```$', re.MULTILINE | re.DOTALL)
 
 
@@ -33,13 +37,26 @@ def test_a_page_says_meaning_example_and_fix(code):
     assert "\n## Fix\n" in text
 
 
-@pytest.mark.parametrize("code", [code for code in CODES if code not in NO_EXAMPLE], ids=lambda code: code.label)
-def test_the_example_of_a_page_raises_its_code(code, tmp_path):
+def write_examples(code, folder):
     examples = EXAMPLE.findall((PAGES / f"{code.label}.md").read_text())
     assert examples
     for path, text in examples:
-        (tmp_path / path).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / path).write_text(text)
+        (folder / path).parent.mkdir(parents=True, exist_ok=True)
+        (folder / path).write_text(text)
+
+
+@pytest.mark.parametrize("code", RAW_DATA_CODES, ids=lambda code: code.label)
+def test_check_reports_the_code_for_an_example_of_raw_data(code, tmp_path, capsys):
+    write_examples(code, tmp_path)
+    run(["check", "--no-cache", "-o", "json", str(tmp_path)])
+    assert {problem["code"] for problem in json.loads(capsys.readouterr().out)["problems"]} == {code.label}
+
+
+@pytest.mark.parametrize(
+    "code", [code for code in CODES if code not in (*NO_EXAMPLE, *RAW_DATA_CODES)], ids=lambda code: code.label
+)
+def test_the_example_of_a_page_raises_its_code(code, tmp_path):
+    write_examples(code, tmp_path)
     found = check_set(load_directory(tmp_path), catalog=SchemaCatalog(), own_source=NamespacedName("site-a", "network"))
     assert code in {problem.code for problem in found}
     others = {problem.code for problem in found if problem.is_error} - {code}

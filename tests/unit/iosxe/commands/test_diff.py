@@ -1,0 +1,173 @@
+"""`nac diff`, and the same changes in the comment on a pull request."""
+
+import pytest
+
+from gitops_ctl.cli import pullnac
+from gitops_ctl.cli.pullcheck import MODULE
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.nac.writer import format_yaml
+from gitops_ctl.source.pullcheck import check_pull
+from gitops_ctl.source.pullchild import PullChild
+from gitops_ctl.source.pullplans import MAX_DEVICE_GROUPS, MAX_GROUP_LINES
+from gitops_ctl.source.pulltext import MOST_CHARACTERS, comment_of
+from tests.support.listed_cluster import listed_cluster
+from tests.support.nac_checkout import DEVICES, GROUP, PROJECT, build_config
+from tests.support.telling import Bench
+
+RENAME = "~ /vlan/vlan-list[id=10]/name: users -> staff"
+CLI = "name: sw2\n      cli_templates: [{name: extra, content: unusual tr0ub4dor}]"
+
+
+def test_a_clean_checkout_has_no_difference(resolved):
+    done = resolved.run("nac", "diff", "-o", "json")
+    assert (done.code, done.json["devices"]) == (0, [])
+
+
+def test_an_edit_of_raw_data_shows_before_it_is_resolved_and_is_folded(resolved):
+    resolved.edit(GROUP, "users", "staff")
+    resolved.edit(DEVICES, "name: sw2", "name: sw2\n      configuration: {system: {hostname: two}}")
+    done = resolved.run("nac", "diff")
+    assert done.code == 2
+    assert done.out.splitlines()[:5] == ["sw1, sw2:", f"  {RENAME}", "", "sw2:", "  + /hostname: two"]
+    assert resolved.run("nac", "diff", "--no-fold").out.count(RENAME) == 2
+
+
+def test_two_commits_are_compared_for_one_device(resolved):
+    resolved.edit(GROUP, "users", "staff")
+    resolved.resolve()
+    resolved.commit()
+    (device,) = resolved.run("nac", "diff", "--from", "HEAD~", "--to", "HEAD", "--device", "SW2", "-o", "json").json[
+        "devices"
+    ]
+    change = {"operation": "update", "path": "/vlan/vlan-list[id=10]/name", "old": "users", "new": "staff"}
+    assert (device["device"], device["changes"]) == ("sw2", [{**change, "pointer": "/vlan/vlans/1/name"}])
+
+
+def test_a_repository_without_resolved_files_is_compared_by_its_data(checkout):
+    checkout.commit()
+    checkout.edit(GROUP, "users", "staff")
+    assert checkout.run("nac", "diff", "-o", "name").out == "sw1\nsw2\n"
+
+
+def test_another_order_or_spelling_is_no_difference(resolved):
+    resolved.edit(GROUP, "id: 10", 'id: "10"')
+    resolved.edit(DEVICES, "usernames:", "usernames:\n            - {name: first}")
+    (device,) = resolved.run("nac", "diff", "-o", "json").json["devices"]
+    assert [change["path"] for change in device["changes"]] == ["/username[name=first]"]
+
+
+def test_secrets_and_cli_blocks_are_named_and_not_shown(resolved):
+    resolved.edit(DEVICES, "!env OPERATOR_SECRET", "tr0ub4dor")
+    resolved.edit(DEVICES, "name: sw2", CLI)
+    done = resolved.run("nac", "diff", "-o", "json")
+    first, second = done.json["devices"]
+    assert [(change["old"], change["new"]) for change in first["changes"]] == [(REDACTED, REDACTED)]
+    assert "extra" in second["notes"][0]
+    assert "tr0ub4dor" not in done.out + done.err
+
+
+def test_a_removed_device_loses_no_configuration(resolved):
+    resolved.edit(DEVICES, "name: sw2", "name: sw2\n      managed: false")
+    (device,) = resolved.run("nac", "diff", "-o", "json").json["devices"]
+    assert (device["device"], len(device["notes"]), device["changes"]) == ("sw2", 1, [])
+
+
+@pytest.mark.parametrize(
+    ("edit", "arguments", "label"),
+    [
+        ((GROUP, "id: 10", "id: 5000"), (), "GC1043"),
+        (("site/sw2.yaml", "spec:", "spec: ["), (), "GC1001"),
+        (None, ("--device", "sw9"), "GC2006"),
+        (None, ("--from", "nowhere"), "GC2006"),
+    ],
+)
+def test_what_cannot_be_compared_is_an_error_not_a_difference(resolved, edit, arguments, label):
+    if edit:
+        resolved.edit(*edit)
+    done = resolved.run("nac", "diff", *arguments)
+    assert (done.code, done.out) == (1, "")
+    assert label in done.err
+
+
+@pytest.mark.parametrize(("total", "generation", "code"), [(0, 2, 0), (70, 2, 2), (0, 1, 1)])
+def test_the_last_observation_is_read_from_the_status(checkout, tmp_path, total, generation, code):
+    entry = {"operation": "update", "path": "/vlan/vlan-list[id=10]/name", "desired": "staff", "observed": "users"}
+    config = build_config({})
+    config["metadata"] |= {"generation": 2, "uid": "u"}
+    config["status"] = {
+        "plan": {"generation": generation, "digest": "sha256:" + "0" * 64},
+        "drift": {"total": total, "entries": [entry] if total else []},
+    }
+    listing = {"kind": "List", "metadata": {"resourceVersion": "1"}, "items": [config]}
+    with listed_cluster(tmp_path, {}, reads={"/apis/config.cisco.vk/v1alpha1/iosxeconfigs": listing}) as kubeconfig:
+        done = checkout.run("nac", "diff", "--observed", "--kubeconfig", str(kubeconfig))
+    assert done.code == code, done.err
+    assert (RENAME in done.out, "70" in done.out) == (bool(total), bool(total))
+
+
+@pytest.fixture
+def bench(resolved, tmp_path):
+    """The resolved project is accepted."""
+    pullnac.register()
+    (tmp_path / "forge").mkdir()
+    made = Bench.make(tmp_path / "forge")
+    made.accept({**PROJECT, **resolved.read_files("site")})
+    return made
+
+
+def propose(bench, files):
+    return bench.order(bench.head(files, signer=bench.team["ann"]))
+
+
+def format_comment(report):
+    return comment_of(report, head="a" * 40, base_branch="main")
+
+
+async def test_the_comment_folds_devices_and_names_policy_and_cli_first(resolved, bench):
+    resolved.edit(GROUP, "users", "staff")
+    resolved.edit(DEVICES, "name: sw2", CLI)
+    resolved.edit("site/sw2.yaml", "driftPolicy: report", "driftPolicy: revert")
+    resolved.resolve()
+    files = resolved.read_files("site") | resolved.read_files("nac/data")
+    report = await PullChild(MODULE).check(propose(bench, files))
+    assert report.findings == ()
+    notes, shared = report.device_changes
+    assert notes.devices == ("sw2",)
+    assert [line.split()[:2] for line in notes.lines] == [["!", "driftPolicy:"], ["!", "CLI"]]
+    assert (shared.devices, shared.lines) == (("sw1", "sw2"), (RENAME,))
+    assert f"```diff\n{RENAME}\n```" in format_comment(report)
+    assert "tr0ub4dor" not in format_comment(report)
+
+
+def test_a_pull_request_with_stale_files_fails(bench):
+    report = check_pull(propose(bench, {GROUP: PROJECT[GROUP].replace("users", "staff")}))
+    assert [(one.code[:6], one.place) for one in report.findings] == [("GC1044", f"site/sw{n}.yaml") for n in (1, 2)]
+
+
+def test_an_unsigned_head_is_not_told_what_would_change(bench):
+    config = format_yaml(build_config({"system": {"hostname": "core"}}, name="core", device="core"))
+    assert check_pull(bench.order(bench.head({"site/core.yaml": config}))).device_changes == ()
+
+
+def test_text_of_users_cannot_leave_its_code_block(bench):
+    banner = "hello\n```\n@everyone <!-- gitops-ctl:check -->"
+    config = format_yaml(build_config({"banner": {"motd": banner}}, name="core", device="core"))
+    lines = format_comment(check_pull(propose(bench, {"site/core.yaml": config}))).splitlines()
+    start, end = lines.index("````diff"), lines.index("````")
+    assert [start < number < end for number, line in enumerate(lines) if "@everyone" in line] == [True]
+    assert not any("<!--" in line for line in lines)
+
+
+def test_the_comment_is_bounded_and_counts_what_it_leaves_out(bench):
+    def build(number):
+        inline = {"vlan": {"vlans": [{"id": vlan, "name": f"n{number}"} for vlan in range(2, 72)]}}
+        return format_yaml(build_config(inline, name=f"d{number}", device=f"d{number}"))
+
+    report = check_pull(propose(bench, {f"site/d{number}.yaml": build(number) for number in range(40)}))
+    assert report.device_change_count == 41
+    assert 1 < len(report.device_changes) <= MAX_DEVICE_GROUPS
+    assert report.device_changes[0].device_count == 40
+    assert (len(report.device_changes[1].lines), report.device_changes[1].line_count) == (MAX_GROUP_LINES, 70)
+    comment = format_comment(report)
+    assert len(comment) < MOST_CHARACTERS
+    assert comment.count("<details>") == comment.count("</details>") == len(report.device_changes) - 1
