@@ -2,7 +2,8 @@
 - id: nac-resolve
   name: gitops-ctl nac resolve
   description: Resolve Network as Code data into one IOSXEConfig per device.
-  entry: gitops-ctl nac resolve
+  # pre-commit does not notice a file that is new.
+  entry: gitops-ctl nac resolve --exit-code
   args: [., --write, resolved]
   language: python
   # A deleted file is not among the changed ones, and a template can have any name.

@@ -15,11 +15,10 @@ from gitops_ctl.cli.output import Format, Result, Table, say, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.iosxe.explain.raw_data import format_raw_data, name_secret_keys
+from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
 from gitops_ctl.iosxe.mapping.facts import load_facts
-from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
+from gitops_ctl.iosxe.mapping.importer import ImportResult
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
-from gitops_ctl.iosxe.validation.resolved import find_unresolved_values
 from gitops_ctl.nac.device import build_object_name
 
 MAX_XML_BYTES: Final = 64 * 2**20
@@ -56,7 +55,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     if file is not None and os.path.lexists(file) and not force:
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
-    imported = import_configuration(parse_native(_read_source(device, source)), release=release)
+    imported = import_resolvable(parse_native(_read_source(device, source)), release=release)
     text, keys = format_raw_data(device, imported), name_secret_keys(device, imported)
     if file is not None:
         _write_file(file, text)
@@ -143,7 +142,4 @@ def _describe(imported: ImportResult, keys: dict[str, str]) -> list[str]:
     if keys:
         lines.append("Secrets were not copied. The project's Secret needs these keys:")
         lines += [f"  {key}" for key in keys.values()]
-    if unresolved := list(find_unresolved_values(imported.configuration)):
-        lines.append("These values look like template expressions; remove them, or move them to a CLI template:")
-        lines += [f"  {flaw.pointer}" for flaw in unresolved]
     return lines

@@ -1,10 +1,14 @@
-"""Writes an imported configuration as a raw data file."""
+"""Turns the configuration of a device into a raw data file."""
 
 import re
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from typing import Any
 
-from gitops_ctl.iosxe.mapping.importer import ImportResult
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
+from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.validation.resolved import find_unresolved_values, is_unresolved
 from gitops_ctl.nac.writer import format_yaml
 
 
@@ -16,6 +20,35 @@ class _EnvTag:
 
     def __repr__(self) -> str:
         return f"!env {self.key}"
+
+
+def import_resolvable(observed: ConfigNode, *, release: str) -> ImportResult:
+    """Import a tree. Nodes with text that a resolved file may not hold are removed from it and listed as unmapped."""
+    imported = import_configuration(observed, release=release)
+    if not any(find_unresolved_values(imported.configuration)):
+        return imported
+    # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
+    configuration = import_configuration(observed, release=release, keep_secrets=True).configuration
+    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, release=release), ""))
+    imported = import_configuration(observed, release=release)
+    return replace(imported, unmapped=(*imported.unmapped, *removed))
+
+
+def _remove_unresolved(observed: ConfigNode, desired: ConfigNode, path: str) -> Iterator[str]:
+    for node_id in [node_id for node_id in desired.children if node_id in observed.children]:
+        child = desired.children[node_id]
+        below = f"{path}/{child.format_step()}"
+        if _holds_unresolved(child, deep=child.atomic):
+            del observed.children[node_id]
+            yield below
+        else:
+            yield from _remove_unresolved(observed.children[node_id], child, below)
+
+
+def _holds_unresolved(node: ConfigNode, *, deep: bool) -> bool:
+    if not node.secret and any(map(is_unresolved, (node.value, *node.keys))):
+        return True
+    return deep and any(_holds_unresolved(child, deep=True) for child in node.children.values())
 
 
 def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:

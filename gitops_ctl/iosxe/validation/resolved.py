@@ -22,6 +22,11 @@ _EXPRESSION: Final = re.compile(r"[$%]\{|<<\s*[A-Za-z_][\w.-]*\s*>>")
 _TAG: Final = re.compile(r"^!env |^!vault|\$ANSIBLE_VAULT;")
 
 
+def is_unresolved(text: str) -> bool:
+    """Whether a value looks like a template expression or a tag, and so cannot be part of a resolved configuration."""
+    return bool(_EXPRESSION.search(text) or _TAG.search(text))
+
+
 def find_unresolved(configuration: JsonObject) -> Iterator[Flaw]:
     """Yield an error for each piece of raw data. No value is quoted, because any of them may be a secret."""
     for key in configuration:

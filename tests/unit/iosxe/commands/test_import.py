@@ -128,11 +128,17 @@ def test_another_file_is_refused_by_name(checkout, content):
 
 def test_text_of_a_device_is_never_evaluated_as_a_template(checkout):
     loopback = "<Loopback><name>0</name><description>${1 + 1}</description></Loopback>"
-    checkout.write({"saved.xml": f'<native xmlns="{NATIVE}"><interface>{loopback}</interface></native>'})
+    remark = "<sequence>10</sequence><remarks>&lt;&lt;temporary&gt;&gt;</remarks><remarks>other</remarks>"
+    acl = f'<extended xmlns="{NATIVE.replace("native", "acl")}"><name>a</name><access-list-seq-rule>{remark}</access-list-seq-rule></extended>'
+    content = f"<interface>{loopback}</interface><ip><access-list>{acl}</access-list></ip>"
+    checkout.write({"saved.xml": f'<native xmlns="{NATIVE}">{content}</native>'})
     done = checkout.run("nac", "import", "--device", "core", "--from-xml", "saved.xml", "--write", "imported/a.yaml")
     assert "/description" in done.err
     (device,) = load_project(checkout.root / "imported").devices
-    assert device.configuration == {"interfaces": {"loopbacks": [{"id": 0}]}}
+    assert device.configuration == {
+        "access_lists": {"extended": [{"name": "a"}]},
+        "interfaces": {"loopbacks": [{"id": 0}]},
+    }
 
 
 def test_an_existing_file_is_replaced_only_by_force(checkout):
