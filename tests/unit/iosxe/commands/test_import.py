@@ -128,7 +128,7 @@ def test_another_file_is_refused_by_name(checkout, content):
 
 def test_text_of_a_device_is_never_evaluated_as_a_template(checkout):
     loopback = "<Loopback><name>0</name><description>${1 + 1}</description></Loopback>"
-    remark = "<sequence>10</sequence><remarks>&lt;&lt;temporary&gt;&gt;</remarks><remarks>other</remarks>"
+    remark = "<sequence>10</sequence><remark>&lt;&lt;temporary&gt;&gt;</remark>"
     acl = f'<extended xmlns="{NATIVE.replace("native", "acl")}"><name>a</name><access-list-seq-rule>{remark}</access-list-seq-rule></extended>'
     content = f"<interface>{loopback}</interface><ip><access-list>{acl}</access-list></ip>"
     checkout.write({"saved.xml": f'<native xmlns="{NATIVE}">{content}</native>'})
