@@ -237,7 +237,9 @@ class _Transaction:
 
     async def _roll_back(self, change: PreparedChange, cause: Reason, detail: str) -> Outcome | None:
         state, editor = self._state, self._editor
-        await state.record(Step.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline())
+        # The change may have cut off the store too, and without a timer this session is the only way to undo it.
+        with suppress(CallbackError):
+            await state.record(Step.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline())
         if self._mode.has_candidate:
             # A refused commit leaves the edit in the candidate, where it would block every later commit.
             await editor.discard_changes()

@@ -205,7 +205,7 @@ class TransactionContext:
     filter: etree._Element
     """`<native>` subtree filter that covers everything the edit touches."""
     record: Callable[[Attempt], Awaitable[None]]
-    """Stores the record durably. It is awaited before the step is sent; if it raises, the step is not sent."""
+    """Stores the record durably before the step is sent. If it raises, no step but a rollback is sent."""
     clock: Clock
     digest_key: bytes = field(repr=False)
     """Keys the digests in the record, so that they reveal no weak secret. Must survive a restart."""

@@ -31,11 +31,11 @@ def shutdown(attribute=""):
     return native(f"<interface><GigabitEthernet><name>0/0</name><shutdown {attribute}/></GigabitEthernet></interface>")
 
 
-async def cut_management(device):
+async def cut_management(device, **fields):
     change = PreparedChange(
         shutdown(), lambda tree: tree.find(".//{*}shutdown") is not None, shutdown('nc:operation="remove"')
     )
-    return await device.apply(change, filter=native())
+    return await device.apply(change, filter=native(), **fields)
 
 
 @pytest.fixture
@@ -104,6 +104,17 @@ async def test_a_change_that_cuts_the_management_path_is_undone_through_the_firs
     assert (outcome.result, outcome.reason) == (Result.ROLLED_BACK, Reason.MANAGEMENT_LOST)
     assert device.server.is_reachable()
     assert "save-config" not in device.server.requests
+
+
+async def test_a_change_that_also_cuts_off_the_store_of_the_records_is_undone(make_device):
+    device = make_device(Mode.WRITABLE_RUNNING)
+
+    async def record(_attempt):
+        if not device.server.is_reachable():
+            raise Unavailable("the API server is away")
+
+    assert (await cut_management(device, record=record)).result is Result.ROLLED_BACK
+    assert device.server.is_reachable()
 
 
 async def test_if_the_first_session_is_cut_too_the_caller_is_told_when_the_timer_has_ended(device):

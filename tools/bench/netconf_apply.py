@@ -1,0 +1,194 @@
+"""One apply to one device, beside a bare ncclient transaction and Ansible's netconf_config with the same XML.
+
+The device is netconfd with Cisco's YANG if GITOPS_CTL_YANG names the modules, and otherwise the simulator. Our side
+is all that a worker does on the device: read, plan, edit, confirmed commit, second login, confirm, read back and save.
+The references only lock, edit, commit and unlock, and check no host key.
+"""
+
+import asyncio
+import json
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Awaitable, Callable, Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any
+
+from lxml import etree
+from ncclient import manager
+
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.device.netconf import Endpoint, NetconfClient
+from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied
+from gitops_ctl.iosxe.plan.ownership import decode_ownership
+from gitops_ctl.iosxe.worker.transaction import run_transaction
+from gitops_ctl.iosxe.worker.transaction_model import Attempt, Observation, PreparedChange, Result, TransactionContext
+from gitops_ctl.local.cache import peers_cache
+from gitops_ctl.local.simulators.iosxe.server import SwitchServer
+from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
+from tools.bench.figures import Figure, Report, Target
+from tools.conformance.netconfd import BASE_NAMESPACE, LIMITS, NATIVE_NAMESPACE, Netconfd
+from tools.conformance.yang_copies import copy_for_netconfd, find_modules
+
+ANSIBLE_REQUIREMENTS = ("ansible==12.3.0", "ncclient==0.7.1", "paramiko")
+_UV = Path(__file__).parents[2] / ".uv" / "bin" / "uv"
+_REMOVE_ALL = f'<native xmlns="{NATIVE_NAMESPACE}" xmlns:nc="{BASE_NAMESPACE}" nc:operation="remove"/>'
+
+
+async def measure_apply(folder: Path, report: Report, *, sizes: list[tuple[int, int]], rounds: int) -> None:
+    """Add two figures for each size, a pair of numbers of VLANs and of access ports."""
+    ansible = await asyncio.to_thread(install_ansible)
+    with start_device() as (device, endpoint):
+        write_private_key(folder, endpoint)
+        for vlans, ports in sizes:
+            configuration = build_configuration(vlans, ports)
+            seconds = await run_rounds(device, endpoint, configuration, folder=folder, ansible=ansible, rounds=rounds)
+            name, ours = f"apply {vlans} VLANs and {ports} ports", tuple(seconds["ours"])
+            note = "netconfd" if isinstance(device, Netconfd) else "simulator"
+            for other, bound in (("bare ncclient", 1.5), ("Ansible netconf_config", 1.0)):
+                target = Target(bound, of_ratio=True)
+                report.add(Figure(name, "s", ours, tuple(seconds[other]), other, target=target, note=note))
+
+
+async def run_rounds(
+    device: Netconfd | SimulatedSwitch,
+    endpoint: Endpoint,
+    configuration: dict[str, Any],
+    *,
+    folder: Path,
+    ansible: Path,
+    rounds: int,
+) -> dict[str, list[float]]:
+    """Time each contestant from an empty device, in alternating order, and check what it left there."""
+    plan = compute_plan(render_configuration(configuration), parse_native(None), decode_ownership(""))
+    xml = f'<config xmlns="{BASE_NAMESPACE}">{etree.tostring(build_edit(plan), encoding="unicode")}</config>'
+    contestants: dict[str, Callable[[], Awaitable[None]]] = {
+        "ours": lambda: apply_with_transaction(endpoint, configuration),
+        "bare ncclient": lambda: asyncio.to_thread(apply_with_ncclient, endpoint, xml, folder),
+        "Ansible netconf_config": lambda: asyncio.to_thread(apply_with_ansible, endpoint, xml, folder, ansible),
+    }
+    seconds: dict[str, list[float]] = {name: [] for name in contestants}
+    for number in range(rounds):
+        for name in reversed(contestants) if number % 2 else contestants:
+            device.edit(_REMOVE_ALL)
+            began = time.perf_counter()
+            await contestants[name]()
+            seconds[name].append(time.perf_counter() - began)
+            if not is_applied(plan, parse_native(device.read())):
+                raise RuntimeError(f"{name} did not configure the device")
+    return seconds
+
+
+def build_configuration(vlans: int, ports: int) -> dict[str, Any]:
+    ethernets = [
+        {
+            "type": "GigabitEthernet",
+            "id": f"1/0/{number}",
+            "description": f"desk {number}",
+            "switchport": {"mode": "access", "access_vlan": 2 + number % vlans},
+        }
+        for number in range(1, ports + 1)
+    ]
+    return {
+        "vlan": {"vlans": [{"id": number, "name": f"vlan-{number}"} for number in range(2, vlans + 2)]},
+        "interfaces": {"ethernets": ethernets},
+    }
+
+
+def write_private_key(folder: Path, endpoint: Endpoint) -> None:
+    """The references take a key only from a file."""
+    folder.mkdir(parents=True, exist_ok=True)
+    (folder / "key").touch(mode=0o600)
+    (folder / "key").write_text(endpoint.login.private_key)
+
+
+@contextmanager
+def start_device() -> Iterator[tuple[Netconfd | SimulatedSwitch, Endpoint]]:
+    if yang := os.environ.get("GITOPS_CTL_YANG"):
+        with Netconfd(copy_for_netconfd(find_modules(Path(yang)))) as netconfd:
+            yield netconfd, netconfd.endpoint
+    else:
+        with SwitchServer() as server:
+            switch = SimulatedSwitch("access-1", management=None)
+            yield switch, server.add(switch)
+
+
+async def apply_with_transaction(endpoint: Endpoint, configuration: dict[str, Any]) -> None:
+    desired, ownership = render_configuration(configuration), decode_ownership("")
+
+    async def prepare(observation: Observation) -> PreparedChange:
+        plan = compute_plan(desired, parse_native(observation.native), ownership)
+        return PreparedChange(build_edit(plan), lambda native: is_applied(plan, parse_native(native)))
+
+    async def record(_attempt: Attempt) -> None:
+        """The API server is not part of this comparison."""
+
+    context = TransactionContext(
+        client=NetconfClient(limits=LIMITS),
+        endpoint=endpoint,
+        filter=build_filter(desired, ownership),
+        record=record,
+        clock=SystemClock(),
+        digest_key=b"bench",
+    )
+    outcome = await run_transaction(context, prepare)
+    if outcome.result is not Result.APPLIED:
+        raise RuntimeError(f"{outcome.reason}: {outcome.message}")
+
+
+def apply_with_ncclient(endpoint: Endpoint, xml: str, folder: Path) -> None:
+    login = endpoint.login
+    credential = {"password": login.password} if login.password else {"key_filename": str(folder / "key")}
+    options = {"hostkey_verify": False, "allow_agent": False, "look_for_keys": False, "timeout": LIMITS.rpc_s}
+    connection = manager.connect(
+        host=endpoint.address, port=endpoint.port, username=login.username, **credential, **options
+    )
+    with connection as session, session.locked("candidate"):
+        session.timeout = LIMITS.rpc_s
+        session.edit_config(target="candidate", config=xml)
+        session.commit()
+
+
+def apply_with_ansible(endpoint: Endpoint, xml: str, folder: Path, environment: Path) -> None:
+    """One run of ansible-playbook, as a user starts it."""
+    login = endpoint.login
+    variables = {
+        "ansible_connection": "ansible.netcommon.netconf",
+        "ansible_network_os": "default",
+        "ansible_host": endpoint.address,
+        "ansible_port": endpoint.port,
+        "ansible_user": login.username,
+        "ansible_command_timeout": int(LIMITS.rpc_s),
+        "ansible_python_interpreter": str(environment / "bin" / "python"),
+        **({"ansible_password": login.password} if login.password else {"ansible_private_key_file": f"{folder}/key"}),
+    }
+    task = {"ansible.netcommon.netconf_config": {"content": xml, "target": "candidate", "commit": True}}
+    playbook = folder / "playbook.json"
+    playbook.write_text(json.dumps([{"hosts": "all", "gather_facts": False, "vars": variables, "tasks": [task]}]))
+    settings = {
+        "PATH": f"{environment}/bin:{os.defpath}",
+        "HOME": str(folder),
+        "LC_ALL": "C.UTF-8",
+        "ANSIBLE_HOST_KEY_CHECKING": "false",
+        "ANSIBLE_PARAMIKO_LOOK_FOR_KEYS": "false",
+    }
+    command = [environment / "bin" / "ansible-playbook", "--inventory", f"{endpoint.address},", playbook]
+    run = subprocess.run(command, env=settings, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    if run.returncode:
+        raise RuntimeError(f"ansible-playbook failed: {(run.stdout + run.stderr)[-2000:]}")
+
+
+def install_ansible() -> Path:
+    """Return an environment in the cache that has Ansible, which is no dependency of the project."""
+    environment = peers_cache() / "ansible"
+    marker, wanted = environment / "requirements.txt", "\n".join(ANSIBLE_REQUIREMENTS)
+    if not marker.exists() or marker.read_text() != wanted:
+        subprocess.run([_UV, "venv", "--quiet", "--clear", "--python", sys.executable, environment], check=True)
+        subprocess.run([_UV, "pip", "install", "--quiet", "--python", environment, *ANSIBLE_REQUIREMENTS], check=True)
+        marker.write_text(wanted)
+    return environment
