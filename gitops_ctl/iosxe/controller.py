@@ -39,12 +39,14 @@ class ConfigController:
         queue: WorkQueue[NamespacedName] = WorkQueue(workers=1, tenant_of=lambda key: key.namespace, draw=client.draw)
         self.queue = AsyncQueue(queue, clock=client.clock)
         self._reconciler = GrantReconciler(deps, self.informer)
+        self._is_started = False
         self.informer.add_handler(self._on_config_change)
         deps.revisions.subscribe(self._on_revision_change)
         deps.inventory.subscribe(self._enqueue)
 
     async def run(self) -> None:
         """Work until `stop` is called."""
+        self._is_started = True
         controller = Controller("iosxeconfig", self.queue, self._reconciler.reconcile, workers=1, pace=_PACE)
         await controller.run_over(self.informer)
 
@@ -53,8 +55,8 @@ class ConfigController:
         self.queue.close()
 
     def list_secrets(self, namespace: str) -> frozenset[str] | None:
-        """Return the Secrets that grants in a namespace name, or None before the first list has been answered."""
-        if not self.informer.settled.is_set():
+        """Return the Secrets that grants in a namespace name, or None while the first list is outstanding."""
+        if self._is_started and not self.informer.settled.is_set():
             return None
         configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
         return frozenset(name for config in configs for name in _get_secrets(config))

@@ -165,6 +165,7 @@ def a_full_device() -> dict[str, Any]:
         credentialSecretRef={"name": "switch-1"},
         tls={"enabled": True, "insecureSkipVerify": False, "secretRef": {"name": "tls"}},
         netconfPort=830,
+        allowUnconfirmedWrites=True,
         gnoi={
             "port": 9339,
             "transportSecurity": "tls",

@@ -26,6 +26,7 @@ from tests.support.api_proposals import a_full_proposal
 from tests.support.api_rollouts import a_full_rollout
 from tests.support.api_talos import full_talos_objects
 from tests.support.api_topology import a_full_topology_source
+from tests.support.iosxe_configs import a_full_config
 
 _WRONG_TYPE = {"string": 7, "integer": "7", "boolean": "true", "array": {}, "object": []}
 IGNORED = frozenset(
@@ -46,7 +47,7 @@ IGNORED = frozenset(
 """Keywords that say nothing, are walked into, or are proven by the table of cases."""
 
 
-LARGE = frozenset({"CiscoDevice", "IOSXESoftwareRollout", "IOSXESoftwareUpgrade"})
+LARGE = frozenset({"CiscoDevice", "IOSXEConfig", "IOSXESoftwareRollout", "IOSXESoftwareUpgrade"})
 """Kinds with hundreds of keywords: each is tried on model and schema, and servers are only shown to keep the schema whole."""
 
 
@@ -125,6 +126,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         "CiscoDevice": a_full_device(),
         "IOSXESoftwareRollout": a_full_rollout(),
         "IOSXESoftwareUpgrade": a_full_upgrade(),
+        "IOSXEConfig": a_full_config(),
     }
 
 

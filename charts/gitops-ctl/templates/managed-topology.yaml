@@ -47,6 +47,8 @@ data:
       "projectedTopologyKeys": [],
       "globalMaxConcurrentTransfers": 1,
       "globalMaxUnavailable": 1,
+      "domainMaxConcurrentTransfers": {},
+      "domainMaxUnavailable": {},
       "healthFreshnessSeconds": 300,
       "ledgerName": {{ toJson $topology.ledger }}
     }

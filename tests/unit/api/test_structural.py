@@ -260,6 +260,7 @@ COLUMNS = {
     "CiscoDevice": ["Driver", "Address", "Phase", "Node", "Topology", "Age"],
     "IOSXESoftwareRollout": ["Target", "Phase", "Planned", "Succeeded", "Failed", "Age"],
     "IOSXESoftwareUpgrade": ["Device", "Target", "Phase", "Running", "Age"],
+    "IOSXEConfig": ["Device", "Policy", "Phase", "Grant", "Drift", "Checked", "Age"],
 }
 
 
@@ -285,6 +286,7 @@ def test_short_names_are_those_of_the_design():
         "TopologySource": ("toposrc",),
         "IOSXESoftwareRollout": ("xerollout",),
         "IOSXESoftwareUpgrade": ("xeupgrade",),
+        "IOSXEConfig": ("iosxecfg",),
     }
 
 

@@ -284,8 +284,8 @@ def test_the_rights_of_scheduling_are_these():
 def test_every_kind_of_ours_that_is_stored_has_rights():
     told = {resource for rule in rules_of(chart_objects()) for resource in rule["resources"]}
     stored = {kind_of(model).plural for model in ALL_KINDS}
-    # Stored, and read by no controller of this release: a right that nobody uses is not given.
-    assert stored - told == {"ciscodevices", "iosxesoftwarerollouts", "iosxesoftwareupgrades"}
+    # Read only with managed topology, which is off by default: a right that nobody uses is not given.
+    assert stored - told == {"ciscodevices", "iosxeconfigs", "iosxesoftwarerollouts", "iosxesoftwareupgrades"}
 
 
 def test_every_binding_gives_its_role_to_the_manager_alone_or_to_the_worker_of_its_namespace(objects):

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from functools import partial
 from typing import Any
 
 import pytest
@@ -9,9 +10,19 @@ import pytest
 from gitops_ctl.cli.deviceoptions import device_options
 from gitops_ctl.cli.manager import manager
 from gitops_ctl.cli.rollout.options import rollout_options
+from gitops_ctl.fleet.identity import mutation_lease_name
 from gitops_ctl.topology.workers_plan import ROLE_PREFIX
-from tests.support.device_world import DEVICES, POLICY_NAME, SECRETS, DeviceWorld, in_device_world
-from tests.support.topology_devices import NAMESPACE, POLICY
+from tests.support.device_world import (
+    CONFIG_MAPS,
+    DEPLOYMENTS,
+    DEVICES,
+    LEASES,
+    POLICY_NAME,
+    SECRETS,
+    DeviceWorld,
+    in_device_world,
+)
+from tests.support.topology_devices import NAMESPACE, POLICY, REGION, ZONE
 from tools.render_install import CHART, chart_objects
 
 ON: dict[str, Any] = {
@@ -165,3 +176,24 @@ def test_the_ledger_is_kept_and_holds_nothing_of_the_chart() -> None:
 def test_wrong_values_are_refused(options: dict[str, Any]) -> None:
     with pytest.raises(Exception, match="managedTopology"):
         chart_objects({"managedTopology": {"enabled": True, "options": options}})
+
+
+def test_the_minimal_fleet_policy_gives_a_device_without_gnoi_or_topology_its_worker_and_lease() -> None:
+    values = {"enabled": True, "namespaces": [NAMESPACE], "createFleetPolicy": True}
+    wanted = (POLICY_NAME, "gitops-ctl-topology-ledger")
+    rendered = chart_objects({"managedTopology": values})
+    maps = [tree for tree in rendered if tree["kind"] == "ConfigMap" and tree["metadata"]["name"] in wanted]
+
+    async def story(world: DeviceWorld) -> None:
+        for tree in maps:
+            await world.admin.create(CONFIG_MAPS, tree)
+        await world.device()
+        await world.admin.patch_merge(f"{DEVICES}/access-1", {"metadata": {"labels": {REGION: None, ZONE: None}}})
+        await world.start()
+        for path in (
+            f"{DEPLOYMENTS}/gitops-ctl-network-management",
+            f"{LEASES}/{mutation_lease_name(NAMESPACE, 'access-1')}",
+        ):
+            await world.until(partial(world.get, path), what=path)
+
+    in_device_world(story)

@@ -46,6 +46,9 @@ OBSERVER = {
     ROLLOUTS: {"list", "watch"},
     ("ops.cisco.vk", "iosxesoftwareupgrades"): READ,
     ("cisco.vk", "ciscodevices/status"): {"patch"},
+    ("config.cisco.vk", "iosxeconfigs"): READ,
+    ("config.cisco.vk", "iosxeconfigs/status"): {"patch"},
+    ("events.k8s.io", "events"): {"create", "patch"},
 }
 LEASES = ("coordination.k8s.io", "leases")
 WORKERS: dict[str, dict[tuple[str, str], set[str]]] = {

@@ -182,3 +182,29 @@ def test_a_room_on_a_server_that_refuses_nothing_writes_nothing_and_says_why() -
         await world.ready()
 
     in_device_world(story)
+
+
+class Installed:
+    """A cluster with the chart's roles and policies, but without the policy for IOSXEConfigs."""
+
+    def __init__(self, *, has_config_rights: bool) -> None:
+        trees = [tree for tree in chart_objects(ON) if tree["metadata"]["name"] != "gitops-ctl-config-status"]
+        for tree in trees:
+            if tree["kind"] == "ClusterRole" and not has_config_rights:
+                new = (["config.cisco.vk"], ["events.k8s.io"])
+                tree["rules"] = [rule for rule in tree["rules"] if rule["apiGroups"] not in new]
+        self._trees = {(tree["kind"].lower(), tree["metadata"]["name"]): tree for tree in trees}
+
+    async def find(self, path: str) -> Any:
+        plural, name = path.split("/")[-2:]
+        return self._trees.get((plural.replace("policies", "policy").removesuffix("s"), name))
+
+
+async def test_the_policy_for_configurations_is_required_exactly_when_workers_may_write_them(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setattr("gitops_ctl.topology.admission_proof.probes", lambda _namespace: ())
+    await prove_policies(Installed(has_config_rights=False), "gitops-ctl-system")
+    with pytest.raises(BlockedError) as caught:
+        await prove_policies(Installed(has_config_rights=True), "gitops-ctl-system")
+    assert caught.value.subject == "ValidatingAdmissionPolicy/gitops-ctl-config-status"

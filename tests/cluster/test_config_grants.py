@@ -1,0 +1,183 @@
+"""Grants of IOSXEConfigs on a real API server, from commits that real git signs. The test plays the network worker."""
+
+import asyncio
+import json
+from contextlib import asynccontextmanager
+
+import pytest
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.manager import make_rooms, run_rooms
+from gitops_ctl.fleet.identity import mutation_lease_name
+from gitops_ctl.kube.events import EventRecorder
+from gitops_ctl.topology.options import Options
+from tests.support.admission_proof import proven
+from tests.support.cli import run_cli
+from tests.support.git_forks import forked_children
+from tests.support.iosxe_configs import DIGEST, a_config, a_plan, an_outcome
+from tests.support.product import ADMIN, PLATFORM, people, policy_text, product  # noqa: F401  a fixture
+from tests.support.sync_cluster import TIMING, until
+from tests.support.topology_devices import NETWORK_ACCOUNT, device, policy_objects
+
+pytestmark = [pytest.mark.cluster, pytest.mark.timeout(200)]
+
+HALL = "topology.cisco.vk/hall"
+VERBS = '  - {paths: ["site/**"], verbs: [topology, enforce, secret, unconfirmed, mass-removal], roles: [platform-author-role]}\n'
+SECRET_REF = {"pointer": "/system/enable_secret", "name": "enable", "key": "secret"}
+
+
+class Site:
+    """A manager with devices that have NETCONF only."""
+
+    def __init__(self, world):
+        self.world, self.admin, self.namespace = world, world.admin, world.namespace
+        self.names = [f"{self.namespace}-{letter}" for letter in "abc"]
+
+    def path(self, name):
+        return f"/apis/config.cisco.vk/v1alpha1/namespaces/{self.namespace}/iosxeconfigs/{name}"
+
+    def device_file(self, name, **spec):
+        tree = device(name)
+        metadata = {"name": name, "labels": {**tree["metadata"]["labels"], HALL: self.namespace}}
+        document = {"apiVersion": tree["apiVersion"], "kind": tree["kind"], "metadata": metadata}
+        return {f"site/devices/{name}.yaml": json.dumps({**document, "spec": {**tree["spec"], **spec}})}
+
+    def config_files(self, *names, **members):
+        return {f"site/{name}.yaml": json.dumps(a_config(name, driftPolicy="revert", **members)) for name in names}
+
+    @asynccontextmanager
+    async def running(self):
+        events = EventRecorder(self.world.manager, instance="tests")
+        options = Options(namespace=self.namespace, policy="fleet", worker_image="gitops-ctl:test", resync_s=1.0)
+        rooms = self.world.rooms = make_rooms(
+            self.world.manager,
+            cache=self.world.cache,
+            events=events,
+            require=lambda: None,
+            allow_file=True,
+            namespace=self.namespace,
+            timing=TIMING,
+            devices=options,
+        )
+        rooms.devices.prove = proven
+        stopping = asyncio.Event()
+        async with rooms.syncs, asyncio.TaskGroup() as tasks:
+            sending = tasks.create_task(events.run())
+            tasks.create_task(run_rooms(rooms, until=[tasks.create_task(stopping.wait())]))
+            try:
+                yield
+            finally:
+                stopping.set()
+                sending.cancel()
+
+    async def report(self, name, **status):
+        await self.admin.patch_merge(self.path(name), {"status": status}, subresource="status")
+
+    async def until_grant(self, name, **wanted):
+        seen = {}
+
+        async def is_there():
+            tree = await self.admin.find(self.path(name)) or {}
+            seen.clear()
+            seen.update(tree.get("status", {}).get("grant", {}))
+            return wanted.items() <= seen.items()
+
+        try:
+            await until(is_there, timeout_s=30)
+        except AssertionError:
+            raise AssertionError(f"{name}: {seen}; {await self.world.condition(sync='site')}") from None
+        return seen
+
+    async def until_found(self, path, holds=lambda _tree: True):
+        async def is_there():
+            tree = await self.admin.find(path)
+            return tree is not None and holds(tree)
+
+        await until(is_there, what=path)
+
+
+@pytest.fixture
+async def site(kube_admin, namespace, tmp_path, people):  # noqa: F811  the fixture
+    with forked_children():
+        async with product(kube_admin, kube_admin, namespace, tmp_path, keys=people) as world:
+            site = Site(world)
+            fleet = {"fleetSelector": {"matchLabels": {HALL: namespace}}}
+            for tree in policy_objects(namespace, name="fleet", **fleet):
+                await kube_admin.create(f"/api/v1/namespaces/{namespace}/configmaps", tree)
+            world.commit({POLICY_PATH: policy_text(people) + VERBS}, by=ADMIN)
+            world.commit({path: text for name in site.names for path, text in site.device_file(name).items()})
+            await world.source()
+            await world.sync()
+            yield site
+            devices = f"/apis/cisco.vk/v1alpha1/namespaces/{namespace}/ciscodevices"
+            for name in site.names:
+                await kube_admin.patch_merge(f"{devices}/{name}", {"metadata": {"finalizers": None}})
+                for path in (f"{devices}/{name}", site.path(name), f"/api/v1/nodes/{name}"):
+                    if await kube_admin.find(path):
+                        await kube_admin.delete(path)
+
+
+async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_restart(site, control_plane):
+    a, b, c = site.names
+    first = site.world.commit(site.config_files(a, b, c))
+    site.world.commit({"README.md": "a later commit by somebody else"})
+    async with site.running():
+        for name, reason in ((a, "Canary"), (b, "CanaryPending"), (c, "CanaryPending")):
+            await site.until_grant(name, reason="PlanPending")
+            await site.report(name, plan=a_plan())
+            await site.until_grant(name, reason=reason, commit=first, signer=PLATFORM)
+    await site.report(a, outcome=an_outcome("Applied"))
+    async with site.running():
+        await site.until_grant(b, state="Granted", reason="Admitted")
+        await site.until_grant(c, state="Waiting", reason="BudgetExhausted")
+        await site.report(b, outcome=an_outcome("RolledBack"))
+        await site.until_grant(c, state="Halted", reason="CommitFailed")
+        assert site.world.rooms.configs.count_grants()["Completed"] == 1
+
+        async def run(*arguments):
+            return await run_cli(*arguments, "-n", site.namespace, "-o", "json", kubeconfig=control_plane.kubeconfig)
+
+        status, explained = await run("status"), await run("explain", f"iosxeconfig/{c}")
+        halted = next(item for item in status.json["items"] if item["name"] == c)
+        assert (status.code, halted["ready"], halted["reason"]) == (1, "False", "CommitFailed")
+        assert explained.json["configuration"]["grant"]["commit"] == first
+        assert explained.json["owner"] == f"Sync/{site.namespace}/site"
+        assert {"Canary", "CommitFailed"} <= {event["reason"] for event in (await run("events")).json["items"]}
+
+        second = site.world.push(site.config_files(b, c, vlan=20))
+        await site.until_grant(c, generation=2, reason="PlanPending")
+        await site.report(c, plan=a_plan(2))
+        await site.until_grant(c, state="Granted", reason="Canary", commit=second)
+
+
+async def test_only_git_gives_a_spec_a_secret_a_consent_or_an_opt_in_any_effect(site):
+    a, b, _ = site.names
+    inline = {"system": {"enable_secret": "(from secret)"}}
+    declared = {"source": {"inline": inline}, "secretRefs": [SECRET_REF]}
+    site.world.commit(site.config_files(a, **declared))
+    role = f"/apis/rbac.authorization.k8s.io/v1/namespaces/{site.namespace}/roles/{NETWORK_ACCOUNT}-secrets"
+    async with site.running():
+        await site.until_grant(a, reason="PlanPending", secrets=["enable"])
+        await site.until_found(role, lambda tree: tree["rules"][0]["resourceNames"] == ["enable", "login"])
+        await site.until_found(f"/apis/apps/v1/namespaces/{site.namespace}/deployments/{NETWORK_ACCOUNT}")
+        leases = f"/apis/coordination.k8s.io/v1/namespaces/{site.namespace}/leases"
+        await site.until_found(f"{leases}/{mutation_lease_name(site.namespace, a)}")
+
+        consent = {"annotations": {"config.cisco.vk/allow-mass-removal": DIGEST}}
+        device_path = f"/apis/cisco.vk/v1alpha1/namespaces/{site.namespace}/ciscodevices/{a}"
+        await site.admin.patch_merge(site.path(a), {"metadata": consent})
+        await site.admin.patch_merge(device_path, {"spec": {"allowUnconfirmedWrites": True}})
+        await site.report(a, plan=a_plan(consentsNeeded=["MassRemoval"]))
+        await site.until_grant(a, reason="ConsentRequired", consents=[], allowUnconfirmedWrites=False)
+        opt_in = site.device_file(a, allowUnconfirmedWrites=True)
+        site.world.push({**site.config_files(a, metadata=consent, **declared), **opt_in})
+        given = [{"type": "MassRemoval", "digest": DIGEST, "signer": PLATFORM}]
+        await site.until_grant(a, reason="Canary", consents=given, allowUnconfirmedWrites=True)
+
+        await site.admin.patch_merge(site.world.sync_path(), {"spec": {"suspend": True}})
+        await site.world.request(sync="site")
+        await site.admin.patch_merge(site.path(a), {"spec": {"secretRefs": [{**SECRET_REF, "name": "other"}]}})
+        denied = await site.until_grant(a, generation=2, state="Denied", reason="NotDeclared", secrets=["enable"])
+        assert "commit" not in denied
+        await site.admin.create(site.path(""), a_config(b, driftPolicy="revert", secretRefs=[SECRET_REF]))
+        await site.until_grant(b, state="Denied", reason="NotDeclared", secrets=[])

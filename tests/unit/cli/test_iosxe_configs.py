@@ -1,0 +1,101 @@
+"""IOSXEConfigs in `consent`, `status` and `explain`, their health in a Sync, and a manager without their CRD."""
+
+import json
+from pathlib import Path
+
+import pytest
+import yaml
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.crd import crd_of
+from gitops_ctl.api.kinds import ALL_KINDS, definition_name
+from gitops_ctl.cli.definitions import require_definition, require_definitions
+from gitops_ctl.cli.iosxe import wiring  # noqa: F401  registers the health rule
+from gitops_ctl.cli.iosxe.status import explain_config, format_config_details, format_config_facts, summarise_config
+from gitops_ctl.cli.main import run
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, NotFound
+from gitops_ctl.sync.health import health_of
+from gitops_ctl.sync.model import HealthStatus
+from tests.support.iosxe_configs import DIGEST, MOMENT, a_config, a_plan
+
+
+def live(policy="revert", grant=None, ready=None, *, is_reconciling=False, **status):
+    if grant:
+        status["grant"] = {"generation": 1, "state": grant[0], "reason": grant[1]}
+    if ready:
+        status["observedGeneration"] = 1
+        status["conditions"] = [{"type": "Ready", "status": ready[0], "reason": ready[1]}]
+        status["conditions"] += [{"type": "Reconciling", "status": "True"}] if is_reconciling else []
+    return {**a_config(metadata={"namespace": "campus", "generation": 1}, driftPolicy=policy), "status": status}
+
+
+@pytest.mark.parametrize("consent", ["mass-removal", "management-change"])
+def test_a_consent_names_the_plan_and_changes_nothing_else(consent, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    file = Path("access-1.yaml")
+    file.write_text(yaml.safe_dump(a_config()))
+    assert run(["consent", consent, "sha256:00", file.name]) == 1
+    assert yaml.safe_load(file.read_text()) == a_config()
+    assert run(["consent", consent, DIGEST, file.name, "--name", "access-1"]) == 2
+    annotations = {f"config.cisco.vk/allow-{consent}": DIGEST}
+    assert yaml.safe_load(file.read_text()) == a_config(metadata={"annotations": annotations})
+    assert run(["consent", consent, DIGEST, file.name]) == 0
+
+
+@pytest.mark.parametrize(
+    ("tree", "ready", "reason", "health"),
+    [
+        (live(), "Unknown", "Pending", HealthStatus.IN_PROGRESS),
+        (live(grant=("Granted", "Completed"), ready=("True", "InSync")), "True", "InSync", HealthStatus.CURRENT),
+        (
+            live(grant=("Granted", "Canary"), ready=("False", "Progressing"), is_reconciling=True),
+            *("Unknown", "Progressing", HealthStatus.IN_PROGRESS),
+        ),
+        (live(grant=("Waiting", "CanaryPending")), "Unknown", "CanaryPending", HealthStatus.IN_PROGRESS),
+        (live(grant=("Waiting", "ConsentRequired")), "False", "ConsentRequired", HealthStatus.IN_PROGRESS),
+        (live(grant=("Halted", "CommitFailed")), "False", "CommitFailed", HealthStatus.FAILED),
+        (live(grant=("Denied", "NotDeclared"), ready=("True", "InSync")), "False", "NotDeclared", HealthStatus.FAILED),
+        (
+            live("report", ("ReadOnly", "ReportOnly"), ("False", "DriftDetected")),
+            *("False", "DriftDetected", HealthStatus.CURRENT),
+        ),
+        (live("pause", ("ReadOnly", "Paused")), "Unknown", "Paused", HealthStatus.CURRENT),
+    ],
+    ids=lambda value: value if isinstance(value, str) else "",
+)
+def test_readiness_in_status_and_health_in_a_sync(tree, ready, reason, health):
+    summary = summarise_config(tree)
+    assert (summary["ready"], summary["reason"], health_of(tree).status) == (ready, reason, health)
+
+
+def test_differences_and_writes_are_shown_and_the_workers_records_are_not():
+    entry = {"operation": "update", "pointer": "/vlan/vlans/0/name", "desired": "users", "observed": "guests"}
+    write = {"at": MOMENT, "commit": "c" * 40, "signer": "author", "result": "Applied", "counts": {"create": 2}}
+    drift = {"total": 70, "entries": [entry] * 50}
+    tree = live(drift=drift, history=[write], plan=a_plan(), attempt="persist-id", ownership="owned")
+    summary, facts = summarise_config(tree), explain_config(tree)
+    details, rows = list(format_config_details(summary)), list(format_config_facts(facts))
+    assert sum("guests" in line for line in details) == 5
+    assert "65 more" in details[-1]
+    assert [name for name, _ in rows].count("difference") == 51
+    assert DIGEST in dict(rows)["plan"]
+    assert all(word in dict(rows)["write"] for word in ("c" * 12, "author", "Applied", "2 create"))
+    assert not [record for record in ("persist-id", "owned") if record in json.dumps([summary, facts])]
+
+
+class EarlierInstallation:
+    """A cluster with every definition but that of IOSXEConfig."""
+
+    async def get(self, path):
+        for kind in ALL_KINDS:
+            if kind is not IOSXEConfig and path.endswith(f"/{definition_name(kind)}"):
+                return crd_of(kind)
+        raise NotFound(path)
+
+
+async def test_the_manager_starts_without_the_crd_and_only_its_controller_needs_it():
+    await require_definitions(EarlierInstallation())
+    with pytest.raises(BlockedError) as caught:
+        await require_definition(EarlierInstallation(), IOSXEConfig)
+    assert caught.value.code is ErrorCode.CRD_OUTDATED

@@ -1,0 +1,357 @@
+"""Which IOSXEConfig is granted a write: authority, conflicts, canary, budgets, stop on failure and consents."""
+
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, GrantedConsent, Outcome, PublishedPlan
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.fleet import names
+from gitops_ctl.iosxe.model import ConfigState, Declaration, DeviceState
+from gitops_ctl.iosxe.plan.fleet import START_TIMEOUT, FleetState, plan_grants
+from tests.support.topology_devices import policy
+
+FIRST, SECOND = "1" * 40, "2" * 40
+DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
+ROLE = "operations.cisco.vk/role"
+VOICE = {
+    "name": "voice",
+    "selector": {"matchLabels": {ROLE: "voice"}},
+    "maxConcurrentTransfers": 1,
+    "maxUnavailable": 1,
+}
+
+
+def key(name):
+    return NamespacedName("campus", name)
+
+
+def a_policy(fleet=10, zone=10):
+    return policy(
+        globalMaxUnavailable=fleet,
+        domainMaxUnavailable={names.ZONE: zone},
+        requiredTopologyKeys=[names.REGION, names.ZONE, ROLE],
+        riskGroups=[VOICE],
+    )
+
+
+def a_plan(generation=1, changes=1, **members):
+    return PublishedPlan(generation=generation, digest=DIGEST, counts=ChangeCounts(create=changes), **members)
+
+
+class Fleet:
+    """Objects that keep the grants which the planner gives them, as the cluster does."""
+
+    def __init__(self, objects="", fleet_policy=None):
+        self.policy = fleet_policy or a_policy()
+        self.now = datetime(2026, 2, 1, tzinfo=UTC)
+        self.configs, self.declarations, self.devices, self.overdue = {}, {}, {}, []
+        self.writes = 0
+        for name in objects:
+            self.add(name)
+
+    def add(self, name, *, commit=FIRST, zone="north", role="access", device=None, **members):
+        labels = {names.MANAGED: "true", ROLE: role, **({names.ZONE: zone} if zone else {})}
+        self.devices.setdefault(key(device or name), DeviceState(labels=labels))
+        defaults = {"created": "2026-01-01T00:00:00Z", "drift_policy": "revert", "keys": frozenset({"vlan"})}
+        members = {**defaults, "plan": a_plan(), **members}
+        self.configs[name] = ConfigState(key=key(name), generation=1, device=key(device or name), **members)
+        self.declarations[key(name)] = Declaration(file=f"devices/{name}.yaml", commit=commit, signer="author")
+
+    def set(self, name, **members):
+        self.configs[name] = replace(self.configs[name], **members)
+
+    def declare(self, name, **members):
+        self.declarations[key(name)] = replace(self.declarations[key(name)], **members)
+
+    def set_device(self, name, **members):
+        self.devices[key(name)] = replace(self.devices[key(name)], **members)
+
+    def report(self, name, result):
+        generation = self.configs[name].generation
+        self.set(name, outcome=Outcome(generation=generation, result=result, at="2026-02-01T00:00:00Z"))
+        self.set(name, is_writing=False)
+
+    def apply_commit(self, name, commit):
+        generation = self.configs[name].generation + 1
+        self.set(name, generation=generation, plan=a_plan(generation), outcome=None)
+        self.declare(name, commit=commit, problem="", is_outdated=False)
+
+    def reconcile(self):
+        state = FleetState(
+            configs=list(self.configs.values()),
+            declarations=self.declarations,
+            devices=self.devices,
+            policy=self.policy,
+            now=self.now,
+            overdue=self.overdue,
+        )
+        grants = plan_grants(state)
+        self.writes += len(grants)
+        for changed, grant in grants.items():
+            self.set(changed.name, grant=grant)
+        return [config.grant.reason if config.grant else "" for config in self.configs.values()]
+
+    def grant(self, name):
+        return self.configs[name].grant
+
+
+def after_canary(fleet):
+    fleet.add("0", zone="lab")
+    fleet.report("0", "Applied")
+    return fleet.reconcile()[:-1]
+
+
+def test_one_device_goes_first_and_the_others_follow_its_success():
+    fleet = Fleet("abc")
+    assert fleet.reconcile() == ["Canary", "CanaryPending", "CanaryPending"]
+    assert (fleet.grant("a").state, fleet.grant("a").commit, fleet.grant("a").signer) == ("Granted", FIRST, "author")
+    assert fleet.grant("b").state == "Waiting"
+    fleet.report("a", "Applied")
+    assert fleet.reconcile() == ["Completed", "Admitted", "Admitted"]
+    assert {fleet.grant(name).state for name in "abc"} == {"Granted"}
+
+
+def test_a_second_reconcile_of_the_same_status_writes_nothing():
+    fleet = Fleet("abc")
+    fleet.reconcile()
+    fleet.now += START_TIMEOUT / 2
+    fleet.reconcile()
+    assert fleet.writes == 3
+
+
+@pytest.mark.parametrize(("result", "reason"), [(None, "CanaryPending"), ("Failed", "CommitFailed")])
+def test_an_object_that_the_sync_applies_late_joins_its_commit(result, reason):
+    fleet = Fleet("b")
+    assert fleet.reconcile() == ["Canary"]
+    if result:
+        fleet.report("b", result)
+    fleet.add("a")
+    assert fleet.reconcile()[1] == reason
+
+
+@pytest.mark.parametrize(
+    ("members", "result", "state", "reason"),
+    [
+        ({"plan": a_plan(changes=0)}, None, "Granted", "NoChanges"),
+        ({"plan": a_plan(changes=0)}, "Unchanged", "Granted", "Completed"),
+        ({"plan": None}, None, "Waiting", "PlanPending"),
+        ({}, "Blocked", "Waiting", "DeviceBlocked"),
+        ({"drift_policy": "report"}, "Applied", "ReadOnly", "ReportOnly"),
+        ({"drift_policy": "report"}, "Failed", "ReadOnly", "ReportOnly"),
+        ({"drift_policy": "pause"}, None, "ReadOnly", "Paused"),
+        ({"plan": a_plan(consents_needed=("MassRemoval",))}, None, "Waiting", "ConsentRequired"),
+    ],
+)
+def test_a_device_that_is_not_written_to_neither_is_the_canary_nor_holds_the_others_up(members, result, state, reason):
+    fleet = Fleet("abc")
+    fleet.set("a", **members)
+    if result:
+        fleet.report("a", result)
+    assert fleet.reconcile() == [reason, "Canary", "CanaryPending"]
+    assert fleet.grant("a").state == state
+
+
+def test_a_grant_for_an_empty_plan_does_not_let_later_changes_pass_the_canary():
+    fleet = Fleet("ab")
+    fleet.set("b", plan=a_plan(changes=0))
+    assert fleet.reconcile() == ["Canary", "NoChanges"]
+    fleet.set("b", plan=a_plan())
+    assert fleet.reconcile() == ["Canary", "CanaryPending"]
+
+
+def test_the_canary_is_not_taken_from_a_risk_group_if_there_is_a_choice():
+    fleet = Fleet()
+    fleet.add("a", role="voice")
+    fleet.add("b")
+    assert fleet.reconcile() == ["CanaryPending", "Canary"]
+
+
+@pytest.mark.parametrize("result", ["Failed", "RolledBack"])
+def test_a_failure_stops_whatever_has_not_started(result):
+    fleet = Fleet("abcde", a_policy(fleet=3))
+    fleet.reconcile()
+    fleet.report("a", "Applied")
+    assert fleet.reconcile() == ["Completed", "Admitted", "Admitted", "Admitted", "BudgetExhausted"]
+    fleet.set("c", is_writing=True)
+    fleet.report("b", result)
+    assert fleet.reconcile() == ["Completed", "RetryAllowed", "Admitted", "CommitFailed", "CommitFailed"]
+    assert [fleet.grant(name).state for name in "abcde"] == ["Granted"] * 3 + ["Halted"] * 2
+    assert "campus/b" in fleet.grant("e").message
+
+
+def test_a_successful_retry_lets_the_commit_go_on():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.report("a", "Failed")
+    assert fleet.reconcile() == ["RetryAllowed", "CommitFailed"]
+    fleet.report("a", "Applied")
+    assert fleet.reconcile() == ["Completed", "Admitted"]
+
+
+def test_of_devices_that_failed_before_any_grant_only_one_may_retry():
+    fleet = Fleet("abc")
+    for name in "bc":
+        fleet.report(name, "Failed")
+    assert fleet.reconcile() == ["CommitFailed", "RetryAllowed", "CommitFailed"]
+    fleet.report("a", "Failed")
+    assert fleet.reconcile() == ["CommitFailed", "RetryAllowed", "CommitFailed"]
+
+
+def test_a_newer_commit_supersedes_a_failed_one_without_releasing_its_old_specs():
+    fleet = Fleet("abc")
+    fleet.reconcile()
+    fleet.report("a", "RolledBack")
+    fleet.reconcile()
+    for name in "abc":
+        fleet.declare(name, problem="differs", is_outdated=True, commit=SECOND)
+    fleet.apply_commit("a", SECOND)
+    assert fleet.reconcile() == ["Canary", "Superseded", "Superseded"]
+    fleet.apply_commit("b", SECOND)
+    assert fleet.reconcile() == ["Canary", "CanaryPending", "Superseded"]
+    assert [fleet.grant(name).commit for name in "abc"] == [SECOND, SECOND, FIRST]
+
+
+def test_a_failure_does_not_stop_another_commit():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.report("a", "Failed")
+    fleet.add("c", commit=SECOND)
+    assert fleet.reconcile() == ["RetryAllowed", "CommitFailed", "Canary"]
+
+
+@pytest.mark.parametrize(
+    ("fleet_policy", "devices", "admitted"),
+    [
+        (a_policy(fleet=2), [{}, {}, {}], [True, True, False]),
+        (a_policy(zone=1), [{}, {}, {"zone": "south"}], [True, False, True]),
+        (a_policy(), [{"role": "voice"}, {"role": "voice", "zone": "south"}, {}], [True, False, True]),
+        (a_policy(zone=1), [{"zone": ""}, {"zone": "south"}], [True, False]),
+        (a_policy(zone=1), [{"zone": "south"}, {"zone": ""}], [True, False]),
+        (a_policy(), [{"device": "one"}, {"device": "one", "keys": frozenset({"vrfs"})}], [True, False]),
+        (None, [{}, {"zone": "south"}], [True, False]),
+    ],
+    ids=["fleet", "zone", "risk group", "no zone first", "no zone second", "same device", "no policy"],
+)
+def test_budgets(fleet_policy, devices, admitted):
+    fleet = Fleet()
+    fleet.policy = fleet_policy
+    for name, members in zip("abc", devices, strict=False):
+        fleet.add(name, **members)
+    assert after_canary(fleet) == ["Admitted" if is_admitted else "BudgetExhausted" for is_admitted in admitted]
+
+
+def test_an_upgrade_holds_its_device_and_counts_against_the_budgets():
+    fleet = Fleet("ab", a_policy(zone=1))
+    fleet.add("c", zone="south")
+    fleet.set_device("a", is_upgrading=True)
+    assert after_canary(fleet) == ["UpgradeInProgress", "BudgetExhausted", "Admitted"]
+
+
+def test_a_drift_repair_counts_against_the_budgets():
+    fleet = Fleet("ab", a_policy(fleet=1))
+    fleet.reconcile()
+    fleet.report("a", "Applied")
+    fleet.set("a", is_writing=True)
+    assert fleet.reconcile()[1] == "BudgetExhausted"
+
+
+def test_an_unreachable_canary_gives_way_and_queues_again_later():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.report("a", "Blocked")
+    assert fleet.reconcile() == ["DeviceBlocked", "Canary"]
+    fleet.set("a", outcome=None)
+    assert fleet.reconcile() == ["CanaryPending", "Canary"]
+
+
+def test_an_unused_slot_expires_until_the_worker_responds():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.now += START_TIMEOUT
+    assert fleet.reconcile() == ["NotStarted", "Canary"]
+    fleet.report("b", "Applied")
+    assert fleet.reconcile() == ["NotStarted", "Completed"]
+    fleet.set("a", is_checked_since_grant=True)
+    assert fleet.reconcile() == ["Admitted", "Completed"]
+
+
+def test_a_write_without_a_result_keeps_its_slot_and_is_named():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.set("a", is_writing=True)
+    fleet.now += 10 * START_TIMEOUT
+    fleet.overdue = [key("a")]
+    assert fleet.reconcile() == ["Canary", "CanaryPending"]
+    assert "campus/a" in fleet.grant("b").message
+
+
+def test_a_spec_that_git_does_not_declare_is_denied_and_stops_nothing():
+    fleet = Fleet("ab")
+    fleet.declare("a", problem="differs", is_outdated=True)
+    fleet.report("a", "Failed")
+    assert fleet.reconcile() == ["NotDeclared", "Canary"]
+    assert (fleet.grant("a").state, fleet.grant("a").commit) == ("Denied", None)
+
+
+def test_after_a_restart_a_grant_stands_and_counts_until_its_source_is_read():
+    fleet = Fleet("ba", a_policy(fleet=1))
+    fleet.declare("a", commit=SECOND)
+    fleet.set("a", plan=None)
+    fleet.reconcile()
+    del fleet.declarations[key("b")]
+    fleet.set("a", plan=a_plan())
+    assert fleet.reconcile() == ["Canary", "BudgetExhausted"]
+
+
+@pytest.mark.parametrize(
+    ("older", "declared", "reason"),
+    [
+        ({"vlan", "system"}, {}, "Conflict"),
+        ({"system"}, {}, "Canary"),
+        ({"system"}, {"keys": frozenset({"vlan"}), "problem": "differs"}, "Conflict"),
+        ({"vlan"}, {"file": "", "problem": "no Sync"}, "Canary"),
+    ],
+    ids=["overlap", "disjoint", "key removed with kubectl", "older one not from Git"],
+)
+def test_the_younger_of_two_objects_with_a_common_key_waits(older, declared, reason):
+    fleet = Fleet()
+    fleet.add("a", device="one", created="2026-01-02T00:00:00Z")
+    fleet.add("b", device="one", keys=frozenset(older), drift_policy="report")
+    fleet.declare("b", **declared)
+    assert fleet.reconcile()[0] == reason
+
+
+def test_a_device_must_exist_and_belong_to_the_fleet():
+    fleet = Fleet("ab")
+    del fleet.devices[key("a")]
+    fleet.set_device("b", labels={})
+    assert fleet.reconcile() == ["DeviceNotFound", "DeviceNotManaged"]
+
+
+@pytest.mark.parametrize(
+    ("given", "reason"),
+    [
+        (("ManagementChange", DIGEST), "Canary"),
+        (("ManagementChange", OTHER_DIGEST), "ConsentRequired"),
+        (("MassRemoval", DIGEST), "ConsentRequired"),
+    ],
+)
+def test_a_consent_counts_for_its_type_and_plan_only(given, reason):
+    fleet = Fleet("a")
+    fleet.set("a", plan=a_plan(consents_needed=("ManagementChange",)))
+    fleet.reconcile()
+    assert f"gitops-ctl consent management-change {DIGEST} devices/a.yaml --name a" in fleet.grant("a").message
+    fleet.declare("a", consents=(GrantedConsent(type=given[0], digest=given[1]),))
+    assert fleet.reconcile() == [reason]
+    assert fleet.grant("a").has_consent(*given)
+
+
+def test_status_writes_grow_linearly_with_the_fleet():
+    fleet = Fleet([f"switch-{number:03}" for number in range(60)], a_policy(fleet=4))
+    while set(fleet.reconcile()) != {"Completed"}:
+        granted = [name for name, config in fleet.configs.items() if config.grant.reason in ("Canary", "Admitted")]
+        assert 1 <= len(granted) <= 4
+        fleet.report(granted[0], "Applied")
+    assert fleet.writes <= 4 * 60

@@ -1,0 +1,126 @@
+"""The verbs of an IOSXEConfig and of a device's opt-in, and who stands behind a spec and a consent."""
+
+import json
+
+import pytest
+
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.documents.loader import Place
+from gitops_ctl.trust import kindverbs  # noqa: F401  registers the verbs
+from gitops_ctl.trust.verbs import verbs_between
+from tests.support.trust import DEFAULT_RULES, POLICY_PATH, Story
+from tests.unit.trust.test_void_consents import provenance
+
+MASS_REMOVAL, MANAGEMENT = "config.cisco.vk/allow-mass-removal", "config.cisco.vk/allow-management-change"
+CONSENT = "/metadata/annotations/config.cisco.vk~1allow-mass-removal"
+DIGEST = "sha256:" + "a" * 64
+BLOCK = {"name": "banner", "content": "banner motd ^hello^"}
+SECRET = {"pointer": "/aaa/usernames/0/secret", "name": "users", "key": "operator"}
+ROLES = {"author": ["ann", "bob"], "approver": ["bob"], "admin": ["adm"]}
+KIND = "IOSXEConfig.config.cisco.vk"
+RULES = (*DEFAULT_RULES, {"kinds": [KIND], "verbs": ["enforce", "mass-removal"], "roles": ["approver"]})
+
+
+def config(name="one", vlan=10, annotations=None, **spec):
+    metadata = {"name": name, "namespace": "campus", **({"annotations": annotations} if annotations else {})}
+    spec = {"deviceRef": {"name": name}, "source": {"inline": {"vlan": {"vlans": [{"id": vlan}]}}}, **spec}
+    return {"apiVersion": "config.cisco.vk/v1alpha1", "kind": "IOSXEConfig", "metadata": metadata, "spec": spec}
+
+
+def device(**spec):
+    spec = {"address": "192.0.2.1", **spec}
+    return {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": {"name": "one"}, "spec": spec}
+
+
+REVERT = config(driftPolicy="revert")
+CASES = {
+    "a new object reports": (None, config(), {"edit"}),
+    "a new object reverts": (None, REVERT, {"edit", "enforce"}),
+    "report to revert": (config(), REVERT, {"enforce"}),
+    "pause to revert": (config(driftPolicy="pause"), REVERT, {"enforce"}),
+    "revert to report": (REVERT, config(driftPolicy="report"), {"edit"}),
+    "a change under revert": (REVERT, config(vlan=20, driftPolicy="revert"), {"edit"}),
+    "revert on another device": (REVERT, config(driftPolicy="revert", deviceRef={"name": "two"}), {"enforce"}),
+    "a deletion": (REVERT, None, {"delete"}),
+    "a new CLI block": (config(), config(cli=[BLOCK]), {"cli"}),
+    "a changed CLI block": (config(cli=[BLOCK]), config(cli=[{**BLOCK, "content": "reload"}]), {"cli"}),
+    "a malformed CLI block": (config(), config(cli="reload"), {"cli"}),
+    "a removed CLI block": (config(cli=[BLOCK]), config(), {"edit"}),
+    "a new Secret": (config(), config(secretRefs=[SECRET]), {"secret"}),
+    "another key": (config(secretRefs=[SECRET]), config(secretRefs=[{**SECRET, "key": "admin"}]), {"secret"}),
+    "a Secret in another leaf": (
+        config(secretRefs=[SECRET]),
+        config(secretRefs=[{**SECRET, "pointer": "/banner/login"}]),
+        {"secret"},
+    ),
+    "a Secret whose list entry moved": (
+        config(secretRefs=[SECRET]),
+        config(secretRefs=[{**SECRET, "pointer": "/aaa/usernames/12/secret"}]),
+        {"edit"},
+    ),
+    "a removed Secret": (config(secretRefs=[SECRET]), config(), {"edit"}),
+    "consent to a mass removal": (config(), config(annotations={MASS_REMOVAL: DIGEST}), {"mass-removal"}),
+    "consent to a management change": (config(), config(annotations={MANAGEMENT: DIGEST}), {"management-change"}),
+    "a removed consent": (config(annotations={MANAGEMENT: DIGEST}), config(), {"edit"}),
+    "a device opts in": (device(), device(allowUnconfirmedWrites=True), {"unconfirmed"}),
+    "a new device opts in": (None, device(allowUnconfirmedWrites=True), {"edit", "topology", "unconfirmed"}),
+    "a device opts out": (device(allowUnconfirmedWrites=True), device(allowUnconfirmedWrites=False), {"edit"}),
+}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_verbs_of_a_change(name):
+    old, new, verbs = CASES[name]
+    assert set(verbs_between(old, new)) == verbs
+
+
+def files(*trees):
+    return {f"clusters/{tree['metadata']['name']}.yaml": json.dumps(tree) for tree in trees}
+
+
+def place(name):
+    return Place(f"clusters/{name}.yaml", ObjectId("config.cisco.vk", "IOSXEConfig", "campus", name))
+
+
+@pytest.mark.parametrize(
+    ("changed", "verb"), [(REVERT, "enforce"), (config(annotations={MASS_REMOVAL: DIGEST}), "mass-removal")]
+)
+def test_a_policy_that_does_not_name_a_verb_gives_it_to_nobody(tmp_path, team, changed, verb):
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES))
+    story.repo.commit(files(config()), signer=team["bob"])
+    assert story.judge().verdict == "Accepted"
+    story.repo.commit(files(changed), signer=team["bob"])
+    assert story.judge().refused.verb == verb
+
+
+def test_a_spec_is_introduced_by_the_last_commit_that_changed_it(tmp_path, team):
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=RULES), files=files(config("old")))
+    first = story.repo.commit(files(config("one"), config("two")), signer=team["ann"])
+    second = story.repo.commit(files(config("two", vlan=20)), signer=team["bob"])
+    consent = story.repo.commit(files(config("one", annotations={MASS_REMOVAL: DIGEST})), signer=team["bob"])
+    story.repo.commit({"clusters/README.md": "unrelated"}, signer=team["ann"])
+    found = provenance(story)
+    asked = (("one", "/spec"), ("two", "/spec"), ("one", CONSENT))
+    introduced = [found.of(place(name), pointer) for name, pointer in asked]
+    assert [(one.commit, one.person) for one in introduced] == [(first, "ann"), (second, "bob"), (consent, "bob")]
+    assert (found.of(place("old"), "/spec"), found.root) == (None, story.root.commit)
+
+
+def test_a_consent_lapses_when_its_signer_loses_the_verb(tmp_path, team):
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=RULES), files=files(config()))
+    story.repo.commit(files(config(annotations={MASS_REMOVAL: DIGEST})), signer=team["bob"])
+    story.repo.commit({POLICY_PATH: team.policy(ROLES)}, signer=team["adm"])
+    found = provenance(story)
+    assert found.of(place("one"), CONSENT) is None
+    assert "mass-removal" in found.why_void(place("one"), CONSENT)
+
+
+def test_a_rule_can_ask_for_a_consent_by_somebody_else_than_the_author(tmp_path, team):
+    rules = (*DEFAULT_RULES, {**RULES[-1], "verbs": ["mass-removal"], "distinctFromAuthor": True})
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=rules))
+    story.repo.commit(files(config("one")), signer=team["bob"])
+    story.repo.commit(files(config("two")), signer=team["ann"])
+    agreed = (config(name, annotations={MASS_REMOVAL: DIGEST}) for name in ("one", "two"))
+    story.repo.commit(files(*agreed), signer=team["bob"])
+    found = provenance(story)
+    assert [found.of(place(name), CONSENT) is not None for name in ("one", "two")] == [False, True]
