@@ -23,7 +23,7 @@ _FOLDERS = {
     "ValidatingAdmissionPolicyBinding": f"{_GROUP}/validatingadmissionpolicybindings",
 }
 _OF_NODES = ("gitops-ctl-device-nodes", "gitops-ctl-device-foreign-nodes", "gitops-ctl-device-leases")
-_PREFIXES = ("gitops-ctl-rollout-", "gitops-ctl-device-")
+_PREFIXES = ("gitops-ctl-rollout-", "gitops-ctl-device-", "gitops-ctl-config-")
 
 
 @dataclass(frozen=True, kw_only=True)
