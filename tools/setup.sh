@@ -41,6 +41,7 @@ if [ "$MODE" = test-tools ]; then
     need gpg gnupg gnupg2 gnupg gnupg
     need ssh-keygen openssh-client openssh-clients openssh-keygen openssh
     need sshd openssh-server openssh-server openssh-server openssh
+    need gcc "gcc libc6-dev" "gcc glibc-devel" build-base gcc
     need npm npm npm npm node
 fi
 if [ -n "$missing" ]; then

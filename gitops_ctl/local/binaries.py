@@ -1,8 +1,9 @@
 """Which programs make the control plane: those that `KUBEBUILDER_ASSETS` names, else downloaded ones, else built ones."""
 
+import asyncio
 import os
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.errors import Unavailable
@@ -27,7 +28,7 @@ CONTROL_PLANE_PACKAGES = (KUBERNETES_SERVER, KUBERNETES_CLIENT, ETCD_PACKAGE)
 
 @dataclass(frozen=True, slots=True)
 class Binaries:
-    """Absolute paths of the programs; `has_old_etcd` says that etcd is the downloaded 3.4, which takes other flags."""
+    """Absolute paths of the programs; `has_old_etcd` says that etcd is 3.4, like the downloaded one, which takes other flags."""
 
     etcd: Path
     kube_apiserver: Path
@@ -57,7 +58,7 @@ async def find_binaries(*, progress: Progress, folder: SystemFolder | None = Non
         GitopsError: as `install_package` and `Builder.programs`.
     """
     if assets := from_assets():
-        return assets
+        return replace(assets, has_old_etcd=await _is_old_etcd(assets.etcd))
     has_data = folder is not None and (folder.etcd / "member").exists()
     if has_data and folder is not None and not folder.old_etcd_marker.exists():
         return await build_binaries(progress=progress)
@@ -103,6 +104,15 @@ def assets_warnings(environment: Mapping[str, str] = os.environ) -> list[str]:
     folder = environment.get(ASSETS_VARIABLE, "")
     absent = _absent_in(folder) if folder else []
     return [f"warning: {ASSETS_VARIABLE} is not used: {folder} lacks {', '.join(absent)}"] if absent else []
+
+
+async def _is_old_etcd(program: Path) -> bool:
+    try:
+        process = await asyncio.create_subprocess_exec(program, "--version", stdout=asyncio.subprocess.PIPE)
+    except OSError:
+        return False  # starting it will say why
+    output, _ = await process.communicate()
+    return output.startswith(b"etcd Version: 3.4.")
 
 
 def _absent_in(folder: str) -> list[str]:

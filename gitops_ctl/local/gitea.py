@@ -98,6 +98,15 @@ async def find_gitea(*, progress: Progress, folder: "GiteaFolder | None" = None)
     if not must_build and (downloaded := await download_programs((GITEA_PACKAGE,), progress=progress)):
         # Its templates and assets are embedded.
         return Gitea(downloaded["gitea"], GITEA_PACKAGE.directory, is_downloaded=True)
+    return await build_gitea(progress=progress)
+
+
+async def build_gitea(*, progress: Progress) -> Gitea:
+    """The newest supported release, built from Go modules unless it is in the cache.
+
+    Raises:
+        GitopsError: as `Builder.programs` and `published_folder`.
+    """
     programs = await Builder(progress=progress).programs((GITEA,))
     return Gitea(programs["gitea"], await published_folder(STATIC))
 

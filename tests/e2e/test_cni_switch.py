@@ -13,7 +13,7 @@ import pytest
 from tests.support.processes import processes_of, until
 from tests.support.switch_demo import Demo, Watch, assert_told, forge_says, kept_demo, planted, scrape, start_demo
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.needs("kwok", "gitea"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
 
 STORY = (
     "1. kube-proxy serves the Services of cluster north, beside Cilium",

@@ -18,7 +18,6 @@ from tests.support.switch_demo import Demo, assert_told, kept_demo
 pytestmark = [
     pytest.mark.e2e,
     pytest.mark.slow,
-    pytest.mark.needs("kwok", "gitea"),
     pytest.mark.timeout(900),
 ]
 

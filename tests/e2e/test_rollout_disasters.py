@@ -20,7 +20,7 @@ from gitops_ctl.cli.demo.rollout.world import (
 )
 from tests.support.rollout_site import BY_HAND, ONCE, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.needs("kwok", "gitea"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 
 CANARY, SECOND, LAST = NAMES = ("access-a1", "access-b1", "access-c1")
 RELEASE = replace(

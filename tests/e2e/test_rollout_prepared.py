@@ -13,7 +13,7 @@ from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
 from gitops_ctl.core.moment import to_rfc3339
 from tests.support.rollout_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.needs("kwok", "gitea"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 
 
 @pytest.fixture

@@ -19,7 +19,7 @@ from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.rollout.proposals.wanted import ACTIVATION, APPROVAL, CONTROL, INVALIDATION
 from tests.support.rollout_site import ADMIN, PAIR, PREPARING, Site, planned_site
 
-pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.needs("kwok", "gitea"), pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
 
 RELOADING = replace(PREPARING, plan={**PREPARING.plan, "strategy": "Reload"})
 

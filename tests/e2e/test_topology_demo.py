@@ -13,7 +13,7 @@ from tests.support.switch_demo import Demo, assert_told, kept_demo
 pytestmark = [
     pytest.mark.e2e,
     pytest.mark.slow,
-    pytest.mark.needs("kwok", "nfd", "kueue"),
+    pytest.mark.needs("nfd", "kueue"),
     pytest.mark.timeout(600),
 ]
 

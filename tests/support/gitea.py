@@ -30,7 +30,7 @@ from typing import Any, TypeVar
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.local.gitea import BOT, OWNER, GiteaServer, find_gitea
+from gitops_ctl.local.gitea import BOT, OWNER, GiteaServer, build_gitea
 from gitops_ctl.local.gitserver import git_environment
 from gitops_ctl.local.progress import LineProgress
 from tests.support.git_repos import RepoBuilder
@@ -326,7 +326,7 @@ class _Loop:
 
 @pytest.fixture(scope="session")
 def gitea(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHandle]:
-    """The server of this test process, with an instance key."""
+    """The server of this test process, with an instance key: the built 1.26, whose API the adapter is held to."""
     yield from _running(tmp_path_factory.mktemp("gitea"), signs_merges=True)
 
 
@@ -339,7 +339,7 @@ def gitea_unsigned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHa
 def _running(folder: Path, *, signs_merges: bool) -> Iterator[GiteaHandle]:
     loop = _Loop()
     try:
-        program = loop.run(find_gitea(progress=LineProgress(sys.__stderr__ or sys.stderr)))
+        program = loop.run(build_gitea(progress=LineProgress(sys.__stderr__ or sys.stderr)))
         server = GiteaServer(program, folder, clock=SystemClock(), signs_merges=signs_merges)
         loop.run(server.start())
         try:

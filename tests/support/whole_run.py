@@ -29,12 +29,12 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.turns import turn_at
 from gitops_ctl.local.binaries import build_binaries, find_binaries
 from gitops_ctl.local.build import Builder
-from gitops_ctl.local.gitea import find_gitea
+from gitops_ctl.local.gitea import build_gitea
 from gitops_ctl.local.kueue import find_kueue
 from gitops_ctl.local.kwok import find_kwok
 from gitops_ctl.local.nfd import find_nfd
 from gitops_ctl.local.progress import LineProgress, stderr_progress
-from gitops_ctl.local.recipes import CONTROL_PLANE, KUBERNETES, KUEUE, KWOK, NFD
+from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUBERNETES, KUEUE, KWOK, NFD
 from gitops_ctl.local.state import SystemFolder
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
@@ -107,7 +107,7 @@ def uses(prefix: str) -> Callable[[pytest.Item], bool]:
 # In the order in which `python -m tools.peers` builds them.
 COMPONENTS = (
     Component("control plane", needs_components, find_binaries),
-    Component("forge", uses("gitea"), find_gitea),
+    Component("forge", uses("gitea"), build_gitea),
     Component("kwok", uses("kwok"), find_kwok),
     Component("nfd", uses("nfd"), find_nfd),
     Component("kueue", uses("kueue"), find_kueue),
@@ -166,7 +166,9 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> LoadFileSche
 @cache
 def are_built() -> bool:
     """Whether every component that has to be compiled is in the cache."""
-    return bool(Builder(progress=stderr_progress()).find_built((*CONTROL_PLANE, KWOK, NFD, KUEUE, KUEUE_MANAGER)))
+    return bool(
+        Builder(progress=stderr_progress()).find_built((*CONTROL_PLANE, GITEA, KWOK, NFD, KUEUE, KUEUE_MANAGER))
+    )
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -19,14 +19,14 @@ from gitops_ctl.local.kwok import STAGES
 from gitops_ctl.local.nfd import NFD_CRDS
 from gitops_ctl.local.progress import Progress, progress_for
 from gitops_ctl.local.published import published_files
-from gitops_ctl.local.recipes import CONTROL_PLANE, KUEUE, KWOK, NFD
+from gitops_ctl.local.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
 from gitops_ctl.local.supervise import tied_argv
 from tools.peers.beside import beside
 from tools.peers.descriptions import GITHUB, described
 from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS
 
 # What the most tests wait for comes first; tests/support/whole_run.py orders the tests in the same way.
-_COMPILED = ((KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLANE)
+_COMPILED = ((GITEA,), (KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLANE)
 
 
 async def build_all(progress: Progress) -> int:

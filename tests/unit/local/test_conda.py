@@ -205,3 +205,12 @@ async def test_go_is_downloaded_when_the_installed_one_is_too_old(channel, go, m
     assert await golang.ensure_go(progress=QUIET) == go.program
     go.program.write_text(go.program.read_text().replace("go1.99", "go1.19"))
     assert await golang.ensure_go(progress=QUIET) == package.directory / "go/bin/go"
+
+
+@pytest.mark.parametrize(("version", "is_old"), [("3.4.16", True), ("3.6.5", False)])
+async def test_the_etcd_of_assets_is_asked_for_its_version(tmp_path, monkeypatch, version, is_old):
+    for name in binaries.PROGRAMS:
+        (tmp_path / name).write_text(f"#!/bin/sh\necho 'etcd Version: {version}'\n")
+        (tmp_path / name).chmod(0o755)
+    monkeypatch.setenv(binaries.ASSETS_VARIABLE, str(tmp_path))
+    assert (await binaries.find_binaries(progress=QUIET)).has_old_etcd is is_old
