@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from gitops_ctl.iosxe.mapping.facts import YangType
 from gitops_ctl.iosxe.mapping.values import compile_pattern
+from tools.yang.named_numbers import find_numbers
 from tools.yang.schema import SchemaNode, Statement, split_path
 
 _INTEGERS = {
@@ -14,9 +15,6 @@ _INTEGERS = {
 }
 _BASES = {"decimal64": "decimal", "boolean": "boolean", "empty": "empty", "enumeration": "enumeration"}
 _STRINGS = {"string", "binary", "bits", "identityref", "instance-identifier"}
-# An enumeration with one of these names lists ports, DSCP values, IP protocols or precedences. In the others,
-# `value` is an ordinal that says nothing about the numbers in the same union.
-_NUMBERED = {"www", "bootps", "ef", "af11", "gre", "flash-override"}
 
 
 def resolve_type(node: SchemaNode) -> tuple[YangType, ...]:
@@ -73,9 +71,8 @@ def _restrict(member: YangType, statement: Statement) -> YangType:
         elif translated:
             member = replace(member, patterns=(*member.patterns, translated))
     if enums := statement.find_all("enum"):
-        names, values = tuple(enum.argument for enum in enums), [enum.get("value") for enum in enums]
-        is_numbered = all(values) and not _NUMBERED.isdisjoint(names)
-        member = replace(member, names=names, numbers=tuple(map(int, values)) if is_numbered else ())
+        names = tuple(enum.argument for enum in enums)
+        member = replace(member, names=names, numbers=find_numbers(names))
     return member
 
 

@@ -51,7 +51,7 @@ def _build_schema(shape: Shape) -> JsonValue:
     if shape.choices:
         value["examples"] = list(shape.choices)
     properties = {key: _build_schema(child) for key, child in shape.children.items()}
-    mapping = {"type": ["object", "null"], "additionalProperties": False, "properties": properties}
+    mapping: JsonObject = {"type": ["object", "null"], "additionalProperties": False, "properties": properties}
     schemas: dict[str, JsonValue] = {
         "value": value,
         "values": {"type": ["array", "null"], "items": value},

@@ -115,7 +115,7 @@ class DataReader:
             return DataValue("given", pointer, shape, structured=source)
         if isinstance(source, Mapping):
             return self._read_mapping(source, shape, pointer) if "mapping" in kinds else self._reject(shape, pointer)
-        if isinstance(source, list | tuple):
+        if not isinstance(source, str | int | float):
             return self._read_list(source, shape, pointer)
         return self._read_value(source, shape, pointer) if "value" in kinds else self._reject(shape, pointer)
 

@@ -1,5 +1,6 @@
 """Builds the NETCONF filter and edits for a plan."""
 
+from dataclasses import replace
 from typing import Final
 
 from lxml import etree
@@ -13,7 +14,6 @@ from gitops_ctl.iosxe.plan.ordering import is_order_significant
 from gitops_ctl.iosxe.plan.ownership import Ownership
 
 _NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
-_YANG: Final = "urn:ietf:params:xml:ns:yang:1"
 _OPERATION: Final = f"{{{_NETCONF}}}operation"
 _FILTER_DEPTH: Final = 3
 
@@ -52,7 +52,10 @@ def build_edit(plan: Plan) -> etree._Element:
 
 def _append_edits(parent: etree._Element, edit: EditNode) -> None:
     for child in edit.children:
-        element = _create_positioned(parent, child.node, child.position)
+        if child.move_last:
+            _append_last(parent, _merge_edit(child))
+            continue
+        element = create_element(parent, child.node.schema, child.node.keys)
         if child.operation == "remove":
             _mark_removed(element, child.observed or child.node)
         elif child.operation != "merge":
@@ -72,6 +75,26 @@ def _mark_removed(element: etree._Element, node: ConfigNode) -> None:
         element.text = node.value
 
 
+def _append_last(parent: etree._Element, entry: ConfigNode) -> None:
+    """Move an entry to the end of its list by removing and adding it. netconfd does not move entries on `insert`."""
+    create_element(parent, entry.schema, entry.keys).set(_OPERATION, "remove")
+    append_children(create_element(parent, entry.schema, entry.keys), entry, redact=False)
+
+
+def _merge_edit(edit: EditNode) -> ConfigNode:
+    """Return the node as it is after the edit, with the content that is not ours."""
+    observed = edit.observed
+    if edit.desired and (observed is None or edit.operation == "replace" or observed.schema.kind == "leaf"):
+        return edit.desired
+    children = dict(edit.node.children)
+    for child in edit.children:
+        for node in (*child.displaced, *([child.node] if child.operation == "remove" or child.move_last else [])):
+            del children[node.node_id]
+        if child.operation != "remove":
+            children[child.node.node_id] = _merge_edit(child)
+    return replace(edit.node, children=children)
+
+
 def build_reverse_edit(plan: Plan) -> etree._Element:
     """Return the edit that undoes the plan, for a device that cannot roll back. It holds secrets."""
     native = _create_root(plan.desired.schema)
@@ -86,22 +109,16 @@ def _append_reverse(parent: etree._Element, edit: EditNode) -> None:
     reordered = {
         child.node.schema
         for child in edit.children
-        if is_order_significant(child.node.schema) and (child.position or child.operation == "remove")
+        if is_order_significant(child.node.schema) and (child.move_last or child.operation == "remove")
     }
-    undo = {child.observed: child for child in edit.children}
     for child in edit.children:
         schema = child.node.schema
         is_ordered = child.observed is not None and schema in reordered
         if not is_ordered and not any(schema.excludes(node.schema) for node in displaced):
             _undo(create_element(parent, schema, child.node.keys), child)
-    previous: dict[YangNode, ConfigNode] = {}
     for node in edit.observed.children.values() if edit.observed and reordered else ():
         if node.schema in reordered:
-            after = previous.get(node.schema)
-            element = _create_positioned(parent, node, ("after", after) if after else None)
-            if node in undo:
-                _undo(element, undo[node])
-            previous[node.schema] = node
+            _append_last(parent, node)
 
 
 def _undo(element: etree._Element, edit: EditNode) -> None:
@@ -120,20 +137,3 @@ def _undo(element: etree._Element, edit: EditNode) -> None:
 
 def _create_root(schema: YangNode) -> etree._Element:
     return etree.Element(schema.tag, nsmap={None: schema.namespace, "nc": _NETCONF})  # type: ignore[dict-item]
-
-
-def _create_positioned(
-    parent: etree._Element, node: ConfigNode, position: tuple[str, ConfigNode] | None
-) -> etree._Element:
-    if position is None:
-        return create_element(parent, node.schema, node.keys)
-    side, neighbour = position
-    element = create_element(parent, node.schema, node.keys, prefixes={"yang": _YANG, "k": node.schema.namespace})
-    element.set(f"{{{_YANG}}}insert", side)
-    if node.schema.kind == "leaf-list":
-        element.set(f"{{{_YANG}}}value", neighbour.keys[0])
-    else:
-        quoted = (f'"{value}"' if "'" in value else f"'{value}'" for value in neighbour.keys)
-        predicates = (f"[k:{key}={value}]" for key, value in zip(node.schema.keys, quoted, strict=True))
-        element.set(f"{{{_YANG}}}key", "".join(predicates))
-    return element

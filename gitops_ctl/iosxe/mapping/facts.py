@@ -24,7 +24,7 @@ class YangType(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True)
     patterns: tuple[str, ...] = ()
     inverted_patterns: tuple[str, ...] = ()
     names: tuple[str, ...] = ()
-    numbers: tuple[int, ...] = ()
+    numbers: tuple[int | None, ...] = ()
     """The number that each name stands for, where a device treats both as the same value (`www` and 80)."""
     format: str = ""
     """`ipv4`, `ipv6` or `mac`."""

@@ -1,7 +1,5 @@
 """Converts between configuration trees and the XML of Cisco-IOS-XE-native."""
 
-from collections.abc import Mapping
-
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
@@ -11,15 +9,9 @@ from gitops_ctl.iosxe.mapping.tree import ConfigNode, build_node_id
 from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans, join_lines, split_lines
 
 
-def create_element(
-    parent: etree._Element | None,
-    schema: YangNode,
-    keys: tuple[str, ...] = (),
-    *,
-    prefixes: Mapping[str, str] | None = None,
-) -> etree._Element:
+def create_element(parent: etree._Element | None, schema: YangNode, keys: tuple[str, ...] = ()) -> etree._Element:
     """Create the element of a node with its keys, which NETCONF wants first."""
-    nsmap: dict[str, str] = {None: schema.namespace, **(prefixes or {})}  # type: ignore[dict-item]
+    nsmap: dict[str, str] = {None: schema.namespace}  # type: ignore[dict-item]
     if parent is None:
         return etree.Element(schema.tag, nsmap=nsmap)
     element = etree.SubElement(parent, schema.tag, nsmap=nsmap)

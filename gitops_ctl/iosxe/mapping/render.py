@@ -57,7 +57,11 @@ class _Context:
             data = self.lookup(condition.variable)
             if not condition.holds(data.text if isinstance(data, DataValue) else None if data is None else "given"):
                 return condition
-            if isinstance(data, DataValue) and (not condition.negated or data.text == "true"):
+            if (
+                isinstance(data, DataValue)
+                and data.shape.allows(data.text)
+                and (not condition.negated or data.text == "true")
+            ):
                 self.read.append(data)
         return None
 

@@ -96,6 +96,10 @@ class Shape:
     ignored: str = ""
     unsupported: str = ""
 
+    def allows(self, text: str) -> bool:
+        """Return False for a value that no placeholder or condition accepts."""
+        return self.is_open or not self.choices or text in self.choices
+
     def declare(self, key: str) -> "Shape":
         return self.children.setdefault(key, Shape())
 

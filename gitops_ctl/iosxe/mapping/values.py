@@ -64,16 +64,18 @@ def find_enumeration_name(leaf: YangNode, text: str) -> str | None:
 @lru_cache(maxsize=4096)
 def normalize_value(leaf: YangNode, text: str) -> str:
     """Return one spelling for all values that a device treats as equal."""
-    text = text.strip()
-    if leaf.compare and (normalize := CONVERTERS[leaf.compare].normalize):
-        return normalize(text)
+    normalize = CONVERTERS[leaf.compare].normalize if leaf.compare else None
+    return normalize(text.strip()) if normalize else _normalize_by_type(leaf, text.strip())
+
+
+def _normalize_by_type(leaf: YangNode, text: str) -> str:
     for member in leaf.type:
         if member.base == "integer" and _accepts(member, text):
             return str(int(text))
         if member.base == "decimal" and _accepts(member, text):
             return f"{Decimal(text).normalize():f}"
-        if member.numbers and text in member.names:
-            return str(member.numbers[member.names.index(text)])
+        if member.numbers and text in member.names and (number := member.numbers[member.names.index(text)]) is not None:
+            return str(number)
         if member.format == "ipv6" and ":" in text and (address := _normalize_ipv6(text)):
             return address
         if member.format == "mac" and _accepts(member, text):

@@ -30,11 +30,8 @@ def list_edit_changes(
         below = list(list_edit_changes(child, record or Ownership(), mask, path))
         if desired is not None and observed is None and not below and desired.schema.kind != "container":
             yield Change("create", path, desired.pointer, desired.key, "present")
-        elif desired is not None and observed is not None and child.position:
-            side, neighbour = child.position
-            yield Change(
-                "move", path, desired.pointer, desired.key, f"{side} {neighbour.format_step(secret=desired.secret)}"
-            )
+        elif desired is not None and child.move_last:
+            yield Change("move", path, desired.pointer, desired.key, "in the declared order", "out of order")
         yield from below
 
 

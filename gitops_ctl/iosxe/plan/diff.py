@@ -92,9 +92,12 @@ class _Planner:
             return _NodePlan()
         if desired is not None and desired.absent:
             return _NodePlan(EditNode("remove", desired, observed), pending=owned)
-        if observed.schema.kind != "leaf":
-            return self._plan_undeclared(desired, observed, owned, trail)
-        return _plan_undeclared_leaf(observed, owned)
+        is_leaf = observed.schema.kind == "leaf"
+        return (
+            _plan_undeclared_leaf(observed, owned)
+            if is_leaf
+            else self._plan_undeclared(desired, observed, owned, trail)
+        )
 
     def _plan_trunk_vlans(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail

@@ -52,7 +52,7 @@ class EditNode:
         desired: None for a removal.
         observed: None for a creation.
         displaced: observed siblings in another case of a choice, which the device drops when this node is created.
-        position: for a list in user order, `before` or `after` and the entry next to this one.
+        move_last: the entry moves to the end of its list.
     """
 
     operation: Literal["merge", "replace", "remove"]
@@ -60,7 +60,7 @@ class EditNode:
     observed: ConfigNode | None
     children: list["EditNode"] = field(default_factory=list)
     displaced: tuple[ConfigNode, ...] = ()
-    position: tuple[Literal["before", "after"], ConfigNode] | None = None
+    move_last: bool = False
 
     @property
     def node(self) -> ConfigNode:

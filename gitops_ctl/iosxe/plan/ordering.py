@@ -1,13 +1,21 @@
 """Positions the entries of lists that YANG orders by user."""
 
+from itertools import pairwise
+from typing import Final
+
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, NodeId
 from gitops_ctl.iosxe.plan.model import EditNode
 
+# YANG orders these by user, but their order has no effect and a device prints them in its own: line transports, communities.
+_SETS: Final = frozenset(
+    {"input", "output", "community-list", "extcommunity-list", "permit-list", "deny-list", "asn-nn"}
+)
+
 
 def is_order_significant(schema: YangNode) -> bool:
     """Return True for a list in user order, unless its key is a sequence number, by which the device sorts."""
-    if not schema.user_ordered:
+    if not schema.user_ordered or schema.name in _SETS:
         return False
     return schema.kind == "leaf-list" or schema.key_nodes[0].type[0].base != "integer"
 
@@ -19,28 +27,19 @@ def order_entries(edits: list[EditNode], desired: ConfigNode, observed: ConfigNo
         if child.schema.user_ordered and child.exists and is_order_significant(child.schema):
             lists.setdefault(node_id[0], []).append(node_id)
     for node_ids in lists.values():
-        declared = set(node_ids)
-        existing = [node_id for node_id in observed.children if node_id in declared]
-        # New entries are appended, so no move is needed if they are the last ones.
-        if existing != node_ids[: len(existing)]:
-            edits = _position_entries(edits, node_ids, existing[0], desired, observed)
+        # The longest start of the list that is already in order stays. The other entries go to the end, one by one.
+        positions = {node_id: index for index, node_id in enumerate(observed.children)}
+        order = [-1, *(positions.get(node_id, -1) for node_id in node_ids)]
+        in_order = next(
+            (index for index, (first, second) in enumerate(pairwise(order)) if second <= first), len(node_ids)
+        )
+        by_node = {edit.desired: edit for edit in edits}
+        moves = [
+            by_node.get(node) or EditNode("merge", node, observed.children[node.node_id])
+            for node in map(desired.children.__getitem__, node_ids[in_order:])
+        ]
+        for edit in moves:
+            edit.move_last = edit.observed is not None
+        moved = set(moves)
+        edits = [edit for edit in edits if edit not in moved] + moves
     return edits
-
-
-def _position_entries(
-    edits: list[EditNode], node_ids: list[NodeId], first: NodeId, desired: ConfigNode, observed: ConfigNode
-) -> list[EditNode]:
-    by_node = {edit.desired: edit for edit in edits}
-    moves: list[EditNode] = []
-    for node_id in node_ids:
-        node = desired.children[node_id]
-        edit = by_node.get(node) or EditNode("merge", node, observed.children[node_id])
-        if moves:
-            edit.position = ("after", moves[-1].node)
-        elif node_id != first:
-            edit.position = ("before", observed.children[first])
-        moves.append(edit)
-    moved = set(moves)
-    return [edit for edit in edits if edit not in moved] + [
-        edit for edit in moves if edit.position or edit.desired in by_node
-    ]

@@ -167,7 +167,11 @@ def test_flags_between_backticks_are_flags_of_some_command():
     known = set()
     for name in cli.list_commands(click.Context(cli)):
         command = cli.get_command(click.Context(cli), name)
-        inner = command.commands.values() if isinstance(command, click.Group) else (command,)
+        inner = (
+            (command.get_command(None, name) for name in command.list_commands(None))
+            if isinstance(command, click.Group)
+            else (command,)
+        )
         known |= {option for one in inner for parameter in one.params for option in parameter.opts}
     known |= {"--only", "--quick", "--rounds", "--json"}  # of the benchmark
     foreign = {"--help", "--version", "--server-side", "--force-with-lease", "--unshallow", "--textmode", "--no-color"}

@@ -1,0 +1,14 @@
+"""Ownership, comparison and edits on netconfd."""
+
+import pytest
+
+from tests.support.iosxe_plans import ManagedDevice, PlanCases
+
+
+@pytest.fixture
+def device(netconfd):
+    return ManagedDevice(netconfd)
+
+
+class TestOnNetconfd(PlanCases):
+    pass
