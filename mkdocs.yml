@@ -37,6 +37,10 @@ nav:
   - 'Tutorial: rollout': tutorial-rollout.md
   - How to:
       - howto/first-repository.md
+      - howto/network-as-code.md
+      - howto/configure-devices.md
+      - howto/review-device-changes.md
+      - howto/import-a-device.md
       - howto/image.md
       - howto/refused-commit.md
       - howto/merge-at-a-forge.md
@@ -60,10 +64,14 @@ nav:
       - howto/device-workers.md
       - howto/device-access.md
       - howto/images-for-switches.md
+      - howto/conformance.md
   - Explanation:
       - explanation/trust.md
       - explanation/signatures.md
       - explanation/sync.md
+      - explanation/device-configuration.md
+      - explanation/device-ownership.md
+      - explanation/device-transactions.md
       - explanation/talos.md
       - explanation/kube-proxy-switch.md
       - explanation/topology-scheduling.md
@@ -74,6 +82,9 @@ nav:
   - Reference:
       - Kinds: reference/kinds.md
       - Documents of trust: reference/trust.md
+      - Network as Code: reference/network-as-code.md
+      - Mapping tables: reference/mapping-tables.md
+      - Local programs: reference/local-programs.md
       - Command line: reference/cli.md
       - Errors: reference/errors.md
       - Metrics and events: reference/telemetry.md
