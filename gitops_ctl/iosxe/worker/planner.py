@@ -125,7 +125,9 @@ class ConfigPlanner:
         return PublishedPlan(
             generation=self._store.generation,
             digest=comparison.digest,
-            counts=ChangeCounts(**Counter(change.operation for change in comparison.changes), cli=len(comparison.cli)),
+            counts=ChangeCounts(
+                **Counter[str](change.operation for change in comparison.changes), cli=len(comparison.cli)
+            ),
             owned_entries=plan.owned_entries,
             removed_entries=plan.removed_entries,
             consents_needed=tuple(consents),
