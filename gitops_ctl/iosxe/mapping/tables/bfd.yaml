@@ -23,6 +23,8 @@ single_hop_templates:
   interval_milliseconds_multiplier: interval-singlehop-v2/mill-unit/multiplier
   interval_microseconds_min_tx: interval-singlehop-v2/ms-unit/min-tx
   interval_microseconds_min_rx: interval-singlehop-v2/ms-unit/min-rx
+  # Mandatory beside the two values above; upstream has no key for it here.
+  $also: {$to: interval-singlehop-v2/ms-unit/microseconds, $when: interval_microseconds_min_tx}
 multi_hop_templates:
   $list: bfd-template/multi-hop[name={name}]
   <<: *template

@@ -1,5 +1,6 @@
 parameter_maps:
   $list: parameter-map/type/inspect[name={name}]
+  type: {$ignore: every parameter map is of type inspect}
   alert: alert/on
   application_inspect_dns: application-inspect/dns
   application_inspect_exec: application-inspect/exec

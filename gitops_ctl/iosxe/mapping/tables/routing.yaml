@@ -58,7 +58,6 @@ $blocks:
     timers_minimum_neighbor_holdtime: timers/minimum-neighbor-hold
     ttl_security_hops: ttl-security/hops
   - &bgp_activation
-    $list: neighbor[id={ip}]
     activate: {$to: activate, $default: true}
     send_community: send-community/send-community-where
   - &bgp_policy
@@ -77,19 +76,19 @@ $blocks:
     route_map: route-map
     backdoor: backdoor
   - &bgp_ipv4
-    distance_bgp_external: distance/bgp/extern-as
-    distance_bgp_internal: distance/bgp/internal-as
-    distance_bgp_local: distance/bgp/local
-    ipv4_unicast_maximum_paths_ebgp: maximum-paths/ebgp
+    distance_bgp_external: ipv4-unicast/distance/bgp/extern-as
+    distance_bgp_internal: ipv4-unicast/distance/bgp/internal-as
+    distance_bgp_local: ipv4-unicast/distance/bgp/local
+    ipv4_unicast_maximum_paths_ebgp: ipv4-unicast/maximum-paths/ebgp
     admin_distances:
-      $list: distance/adm-distance[distance={distance}][srcip={source_ip}][wildbits={wildcard}]
+      $list: ipv4-unicast/distance/adm-distance[distance={distance}][srcip={source_ip}][wildbits={wildcard}]
       acl: acl
     networks:
       - $when: mask
-        $list: network/with-mask[number={network}][mask={mask}]
+        $list: ipv4-unicast/network/with-mask[number={network}][mask={mask}]
         <<: *bgp_network
       - $when: "!mask"
-        $list: network/no-mask[number={network}]
+        $list: ipv4-unicast/network/no-mask[number={network}]
         <<: *bgp_network
   - &bgp_redistribute
     connected: connected
@@ -101,7 +100,7 @@ $blocks:
     static_route_map: static/default/route-map
     static_metric: static/default/metric
   - &bgp_redistribute_ipv6
-    $at: redistribute-v6
+    $at: ipv6-unicast/redistribute-v6
     <<: *bgp_redistribute
     static_route_map: static/route-map
     static_metric: static/metric
@@ -247,30 +246,30 @@ bgp:
   address_family:
     $at: address-family
     ipv4_unicast:
-      $at: no-vrf/ipv4[af-name=unicast]/ipv4-unicast
-      $also: {$to: ..}
+      $at: no-vrf/ipv4[af-name=unicast]
       <<: *bgp_ipv4
-      ipv4_unicast_maximum_paths_ibgp: maximum-paths/ibgp-leaf
+      ipv4_unicast_maximum_paths_ibgp: ipv4-unicast/maximum-paths/ibgp-leaf
       aggregate_addresses:
-        $list: aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
-      redistribute: {$at: redistribute, <<: *bgp_redistribute_ipv4}
+        $list: ipv4-unicast/aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
+      redistribute: {$at: ipv4-unicast/redistribute, <<: *bgp_redistribute_ipv4}
       neighbors:
+        $list: ipv4-unicast/neighbor[id={ip}]
         <<: *bgp_unicast_policy
         inherit_peer_policy: inherit/peer-policy
       vrfs:
-        $list: ../../../with-vrf/ipv4[af-name=unicast]/vrf[name={vrf}]/ipv4-unicast
-        $also: {$to: ..}
+        $list: ../../with-vrf/ipv4[af-name=unicast]/vrf[name={vrf}]
         <<: *bgp_ipv4
-        ipv4_unicast_maximum_paths_ibgp: maximum-paths/ibgp/max
-        advertise_l2vpn_evpn: advertise/l2vpn/evpn
-        import_path_selection_all: import/path/selection/all
-        router_id: bgp/router-id/ip-id
-        router_id_interface_id: bgp/router-id/interface/{router_id_interface_type:@interface}
+        ipv4_unicast_maximum_paths_ibgp: ipv4-unicast/maximum-paths/ibgp/max
+        advertise_l2vpn_evpn: ipv4-unicast/advertise/l2vpn/evpn
+        import_path_selection_all: ipv4-unicast/import/path/selection/all
+        router_id: ipv4-unicast/bgp/router-id/ip-id
+        router_id_interface_id: ipv4-unicast/bgp/router-id/interface/{router_id_interface_type:@interface}
         aggregate_addresses:
-          $list: aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
+          $list: ipv4-unicast/aggregate-address[ipv4-address={address}][ipv4-mask={mask}]
           summary_only: summary-only
-        redistribute: {$at: redistribute-vrf, <<: *bgp_redistribute_ipv4}
+        redistribute: {$at: ipv4-unicast/redistribute-vrf, <<: *bgp_redistribute_ipv4}
         neighbors:
+          $list: ipv4-unicast/neighbor[id={ip}]
           <<: [*bgp_unicast_policy, *bgp_neighbor]
           log_neighbor_changes: {$to: log-neighbor-changes/disable, $value: "{.:true=false|false=true}"}
           ha_mode_graceful_restart: ha-mode/graceful-restart
@@ -278,13 +277,13 @@ bgp:
           next_hop_self_all: next-hop-self/all
           advertisement_interval: advertisement-interval
     ipv6_unicast:
-      $at: no-vrf/ipv6[af-name=unicast]/ipv6-unicast
-      $also: {$to: ..}
+      $at: no-vrf/ipv6[af-name=unicast]
       networks:
-        $list: network[number={network}]
+        $list: ipv6-unicast/network[number={network}]
         <<: *bgp_network
       redistribute: *bgp_redistribute_ipv6
       neighbors:
+        $list: ipv6-unicast/neighbor[id={ip}]
         <<: *bgp_unicast_policy
         route_maps:
           - $when: "!in_out"
@@ -294,29 +293,29 @@ bgp:
             $list: route-map[inout={in_out}]
             route_map_name: route-map-name
       vrfs:
-        $list: ../../../with-vrf/ipv6[af-name=unicast]/vrf[name={vrf}]/ipv6-unicast
-        $also: {$to: ..}
-        advertise_l2vpn_evpn: advertise/l2vpn/evpn
+        $list: ../../with-vrf/ipv6[af-name=unicast]/vrf[name={vrf}]
+        advertise_l2vpn_evpn: ipv6-unicast/advertise/l2vpn/evpn
         networks:
-          $list: network[number={network}]
+          $list: ipv6-unicast/network[number={network}]
           <<: *bgp_network
           evpn: evpn
         redistribute: *bgp_redistribute_ipv6
     l2vpn_evpn:
-      $at: no-vrf/l2vpn[af-name=evpn]/l2vpn-evpn
-      $also: {$to: ..}
-      rewrite_evpn_rt_asn: rewrite-evpn-rt-asn
-      bgp_nexthop_trigger_delay: bgp/nexthop/trigger/delay
+      $at: no-vrf/l2vpn[af-name=evpn]
+      rewrite_evpn_rt_asn: l2vpn-evpn/rewrite-evpn-rt-asn
+      bgp_nexthop_trigger_delay: l2vpn-evpn/bgp/nexthop/trigger/delay
       neighbors:
+        $list: l2vpn-evpn/neighbor[id={ip}]
         <<: *bgp_policy
         inherit_peer_policy: inherit/peer-policy
         route_maps:
           $list: route-map[inout={in_out}]
           name: route-map-name
     ipv4_mvpn:
-      $at: no-vrf/ipv4[af-name=mvpn]/ipv4-mvpn
-      $also: {$to: ..}
-      neighbors: *bgp_activation
+      $at: no-vrf/ipv4[af-name=mvpn]
+      neighbors:
+        $list: ipv4-mvpn/neighbor[id={ip}]
+        <<: *bgp_activation
     vpnv4_unicast:
       enable: no-vrf/vpnv4[af-name=unicast]
     vpnv6_unicast:
