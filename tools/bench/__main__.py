@@ -22,11 +22,13 @@ from gitops_ctl.local.progress import progress_for
 from tools.bench import steady
 from tools.bench.checking import checking, second_up, starting
 from tools.bench.cold import cold
+from tools.bench.config_worker import measure_config_worker
 from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.figures import Report, table
 from tools.bench.judging import judging
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
+from tools.bench.netconf_apply import measure_apply
 from tools.bench.proposal import opening
 from tools.bench.rollout import rollouts
 from tools.bench.topology import topology
@@ -109,6 +111,15 @@ async def network_as_code(report: Report, sizes: Sizes, folder: Path) -> None:
     await asyncio.to_thread(measure_fleet, folder / "fleet", report, devices=sizes.of(1000), rounds=sizes.rounds)
 
 
+async def netconf_apply(report: Report, sizes: Sizes, folder: Path) -> None:
+    await measure_apply(folder, report, sizes=[(sizes.of(200), 48), (sizes.of(2000), 48)], rounds=sizes.rounds)
+
+
+async def config_worker(report: Report, sizes: Sizes, folder: Path) -> None:
+    async with world(folder) as made:
+        await measure_config_worker(report, made, devices=sizes.of(200))
+
+
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "cold-configmaps": cold_maps,
     "cold-applications": cold_apps,
@@ -120,6 +131,8 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "topology": scheduling,
     "rollout": software,
     "nac-resolve": network_as_code,
+    "netconf-apply": netconf_apply,
+    "config-worker": config_worker,
 }
 
 
