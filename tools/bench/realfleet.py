@@ -19,7 +19,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.moment import from_rfc3339
 from gitops_ctl.fleet.names import HOSTNAME
 from gitops_ctl.kube.mapper import Mapper
-from gitops_ctl.local.deviceworkers import PLANES, Workplace, pod_kubeconfig, worker_pod
+from gitops_ctl.local.deviceworkers import Workplace, pod_kubeconfig, worker_pod
 from gitops_ctl.local.product import PRODUCT_MANAGER, put
 from gitops_ctl.local.supervise import Family, ProcessSpec, log_tail
 from tests.support.device_workers import Workers
@@ -34,6 +34,7 @@ _WRITES = ("create", "update", "patch", "delete")
 _BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
 _RULES = ("rollout-status", "rollout-blocks", "device-nodes", "device-workloads", "device-accounts")
 _WIDTH = 16
+PLANES = ("network", "node")
 _DUTIES = {"network": "sample", "node": "node"}
 
 
