@@ -107,11 +107,9 @@ class _Check:
         policy = Policies(store, path=order.policy_path, cache=Bounded(2)).at(order.base)
         base_tree = store.links(order.base).tree
         merged = self._merged(base_tree)
-        base_files = list(walk_tree(store, base_tree, limits=self._limits))
-        head_files = list(walk_tree(store, merged.tree, limits=self._limits))
+        base_files, head_files = (list(walk_tree(store, one, limits=self._limits)) for one in (base_tree, merged.tree))
         ignores = [file for file in base_files if has_ignore_name(file.path)]
-        base = self._set(base_files, ignores)
-        head = self._set(head_files, ignores)
+        base, head = self._set(base_files, ignores), self._set(head_files, ignores)
         changed = tree_changes(store, merged.before, merged.tree)
         problems = [*self._problems(base, head, head_files), *self._control(changed, policy)]
         problems += self._data_problems((base, base_files), (head, head_files))

@@ -32,7 +32,7 @@ def _format_value(value: str) -> str:
 
 def format_diff(diff: DeviceDiff) -> list[str]:
     """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
-    notes = [*diff.notes, f"the configuration cannot be compared: {diff.error}"] if diff.error else diff.notes
+    notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
     return [*(f"! {note}" for note in notes), *map(format_change, diff.changes)]
 
 
