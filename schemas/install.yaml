@@ -9619,7 +9619,6 @@ rules:
   - ciscodevices.cisco.vk
   - gitsources.gitops-ctl.dev
   - inventories.gitops-ctl.dev
-  - iosxeconfigs.config.cisco.vk
   - iosxesoftwarerollouts.ops.cisco.vk
   - iosxesoftwareupgrades.ops.cisco.vk
   - proposals.gitops-ctl.dev

@@ -52,6 +52,11 @@ def test_manager_and_worker_see_the_objects_and_cannot_change_a_spec(bench, role
     assert bench[role].merge(f"{configs(bench)}/access-1", {"spec": {"driftPolicy": "revert"}}).status == 403
 
 
+def test_the_manager_may_check_the_definition(bench):
+    path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions/iosxeconfigs.config.cisco.vk"
+    assert bench["manager"].get(path).status == 200
+
+
 def test_a_new_object_only_reports(bench):
     spec = bench["admin"].get(f"{configs(bench)}/access-1").body["spec"]
     assert (spec["driftPolicy"], spec["driftDetectInterval"], spec["writeStartup"]) == ("report", "5m", True)

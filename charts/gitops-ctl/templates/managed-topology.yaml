@@ -47,8 +47,8 @@ data:
       "projectedTopologyKeys": [],
       "globalMaxConcurrentTransfers": 1,
       "globalMaxUnavailable": 1,
-      "domainMaxConcurrentTransfers": {},
-      "domainMaxUnavailable": {},
+      "domainMaxConcurrentTransfers": {"topology.cisco.vk/managed": 1},
+      "domainMaxUnavailable": {"topology.cisco.vk/managed": 1},
       "healthFreshnessSeconds": 300,
       "ledgerName": {{ toJson $topology.ledger }}
     }
@@ -186,6 +186,11 @@ rules:
     resources: [iosxeconfigs/status]
     # The grant; admission refuses the manager every other member.
     verbs: [patch]
+  - apiGroups: [apiextensions.k8s.io]
+    resources: [customresourcedefinitions]
+    # Nothing is granted on a definition that lacks a field of this release.
+    resourceNames: [iosxeconfigs.config.cisco.vk]
+    verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

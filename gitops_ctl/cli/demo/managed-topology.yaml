@@ -277,6 +277,14 @@ rules:
   - iosxeconfigs/status
   verbs:
   - patch
+- apiGroups:
+  - apiextensions.k8s.io
+  resources:
+  - customresourcedefinitions
+  resourceNames:
+  - iosxeconfigs.config.cisco.vk
+  verbs:
+  - get
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

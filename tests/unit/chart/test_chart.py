@@ -316,7 +316,8 @@ def test_a_tenant_gets_exactly_what_it_names():
 def test_the_definitions_that_are_read_are_those_of_our_kinds():
     rules = the(chart_objects(), "ClusterRole", "gitops-ctl-manager")["rules"]
     names = next(rule["resourceNames"] for rule in rules if "customresourcedefinitions" in rule["resources"])
-    assert names == sorted(definition_name(model) for model in ALL_KINDS)
+    # That of IOSXEConfig is checked on first use, with the rights of managed topology.
+    assert names == sorted(definition_name(model) for model in ALL_KINDS if model.__name__ != "IOSXEConfig")
 
 
 def test_a_worker_sees_the_talos_kinds_of_its_namespace_and_no_secret():
