@@ -134,12 +134,26 @@ class TableReader:
                 if is_entry
                 else [found for row in group.also for _, found in self._match_row(row, blank, cursor, bindings)]
             )
+            if group.shared and not is_entry and not further:
+                further = self._find_item_keys(group, blank, cursor)
             for found in further or [bindings]:
                 found.pop(OWN_VALUE, None)
                 identity = frozenset(found.items())
                 item = _copy(items.get(identity, {}))
                 if self._read_group(group, shape, (*scopes, item), cursor, found):
                     items[identity] = item
+
+    def _find_item_keys(self, group: Group, scopes: Scopes, cursor: Cursor) -> list[Bindings]:
+        """Return the keys of the items that have no node of their own, such as prefix lists, from the paths below."""
+        items: dict[frozenset[tuple[Variable, Any]], Bindings] = {}
+        for variants in group.children.values():
+            for child in variants:
+                up, inner = (1, (*scopes, {})) if isinstance(child, Group) else (0, scopes)
+                for _, found in self._match_path(child.path, inner, cursor, {}):
+                    keys = {Variable(0, key.keys): value for key, value in found.items() if key.is_key and key.up == up}
+                    if (checked := self._check(group.when, scopes, keys)) is not None:
+                        items[frozenset(checked.items())] = checked
+        return list(items.values())
 
     def _read_group(self, group: Group, shape: Shape, scopes: Scopes, cursor: Cursor, bindings: Bindings) -> bool:
         """Fill the last scope and return True if the group matches something that no other group has."""

@@ -11,6 +11,8 @@ from gitops_ctl.iosxe.mapping.importer import import_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.mapping.syntax import TableError
 from gitops_ctl.iosxe.mapping.table import parse_table
+from gitops_ctl.iosxe.plan.diff import compute_plan
+from gitops_ctl.iosxe.plan.ownership import Ownership
 from tests.support.iosxe_plans import ODD_VLANS, acl, community, expect, port, trunk, user, vlans, web
 
 PORT = "/interfaces/ethernets/0"
@@ -104,6 +106,28 @@ def test_import_gives_back_the_data_and_lists_the_rest():
     result = import_configuration(parse_native(native))
     assert result.configuration == data | user(secret="(from secret)")
     assert (result.secret_pointers, result.unmapped) == (("/aaa/usernames/0/secret",), ("/unknown",))
+
+
+def test_import_tells_apart_the_items_that_have_no_node_of_their_own():
+    entry = {"seq": 5, "action": "permit", "prefix": "192.0.2.0/24"}
+    lists = [{"name": "A", "description": "a"}, {"name": "B", "seqs": [entry]}, {"name": "C", "seqs": [entry]}]
+    result = import_configuration(parse_native(build_native(render_configuration({"prefix_lists": lists}))))
+    assert (result.configuration, result.unmapped) == ({"prefix_lists": lists}, ())
+
+
+def test_a_community_is_the_same_as_one_number():
+    def render(value):
+        return render_configuration(
+            {"route_maps": [{"name": "A", "entries": [{"seq": 1, "set": {"communities": [value]}}]}]}
+        )
+
+    assert not compute_plan(render("65000:1"), parse_native(build_native(render(4259840001))), Ownership()).changes
+
+
+def test_a_system_mac_is_written_with_dots():
+    segment = {"es_value": 1, "identifier": "00:00:5e:00:53:01"}
+    native = build_native(render_configuration({"evpn": {"ethernet_segments": [segment]}}))
+    assert native.findtext(".//{*}system-mac") == "0000.5e00.5301"
 
 
 def test_every_table_loads_and_is_in_the_schema():
