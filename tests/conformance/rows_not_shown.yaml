@@ -18,7 +18,7 @@
   reason: It refers to a peer group, which Network as Code cannot define.
 
 - rows: [zone_security.zones.protection]
-  checks: [libyang]
+  checks: [libyang, netconfd]
   reason: It refers to a parameter map of type inspect-zone, which Network as Code cannot define.
 
 - rows: ['policy.policy_maps.classes.actions.queue_limit(_type)?']
@@ -32,3 +32,11 @@
 - rows: ['routing.ospf_processes.passive_interface_default .* \(2\)']
   checks: [generate]
   reason: This variant exists to refuse the default beside a list of passive interfaces, which YANG excludes.
+
+- rows: ['interfaces.\w+.switchport.trunk_allowed_vlans.all']
+  checks: [netconfd]
+  reason: Allowed VLANs are compared as a set. A new port allows all of them already, so nothing is sent.
+
+- rows: ['routing.ospf_processes.non_passive_interfaces.*']
+  checks: [libyang, netconfd]
+  reason: The node is new in 17.16.1, and both judges load 17.15.1.

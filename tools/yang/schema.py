@@ -14,6 +14,7 @@ from functools import cached_property
 from pathlib import Path
 
 from gitops_ctl.iosxe.mapping.facts import MODULE_PREFIX
+from gitops_ctl.iosxe.mapping.syntax import ETHERNET_TYPES
 
 DATA_KEYWORDS = {"container", "list", "leaf", "leaf-list"}
 _SKIPPED = {"description", "reference", "revision", "must", "when", "contact", "organization"}
@@ -58,6 +59,7 @@ class Modules:
             directory = max((path.parent for path in directory.glob("*/*.yang")), default=directory)
         self.release = directory.name
         self.files = _parse_files(sorted(directory.glob("*.yang")))
+        _add_newer_nodes(self.files)
         self._definitions = {
             (file.module, child.keyword, child.argument): child for file in self.files for child in file.children
         }
@@ -158,6 +160,26 @@ def split_path(path: str) -> tuple[str, ...]:
     """Return the steps of a schema or leafref path without prefixes and predicates."""
     steps = re.sub(r"\[.*?\]|\s", "", path, flags=re.DOTALL).split("/")
     return tuple(step.rpartition(":")[2] for step in steps if step)
+
+
+def _add_newer_nodes(files: list[Statement]) -> None:
+    """Add the one container that a table needs from a later release: OSPF's non-passive interfaces, new in 17.16.1."""
+
+    def build_list(name: str, parent: str = "") -> tuple:
+        reference = ("type", "leafref", [("path", f"/native/interface/{parent}{name}/name", [])])
+        return "list", name, [("key", "name", []), ("leaf", "name", [reference])]
+
+    subinterfaces = (
+        "container",
+        "Port-channel-subinterface",
+        [build_list("Port-channel", "Port-channel-subinterface/")],
+    )
+    types = (*ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI")
+    interfaces = ("container", "disable-interface", [*map(build_list, types), subinterfaces])
+    container = ("container", "passive-interface-config", [("leaf", "default", [("type", "empty", [])]), interfaces])
+    for grouping in (grouping for file in files for grouping in file.find_all("grouping")):
+        if grouping.argument == "config-ospf-passive-interface-grouping" and len(grouping.children) == 1:
+            grouping.children.append(_build_statement(container, grouping))
 
 
 def _descend(changes: list[Change], name: str) -> list[Change]:

@@ -151,8 +151,14 @@ $blocks:
       $list: passive-interface
       $shared: true
       $also: {$to: interface, $value: "{interface_type}{interface_id}"}
+    # Needs IOS XE 17.16.1; an older device refuses the edit. YANG allows the list only beside its own default.
     non_passive_interfaces:
-      $unsupported: the YANG models of 17.15 have no node for it
+      - $list: passive-interface-config/disable-interface/{interface_type:@interface|TwoHundredGigabitEthernet=TwoHundredGigE|FourHundredGigabitEthernet=FourHundredGigE}[name={interface_id}]
+        $when: ^passive_interface_default=true
+        $also: ../../default
+      - $list: passive-interface-config/disable-interface/{interface_type:Port-channel-subinterface}/Port-channel[name={interface_id}]
+        $when: ^passive_interface_default=true
+        $also: ../../../default
     neighbors:
       $list: neighbor[ip={ip}]
       priority: priority
