@@ -136,7 +136,7 @@ radius:
   deadtime: deadtime
   attributes:
     $list: attribute[number={number}]
-    send_attributes: send-attribute
+    send_attributes: {$items: send-attribute}
     attribute_31_parameters:
       $list: attri31/attri31-list[calling-station-id={calling_station_id}]
       id_mac_format: id-mac/format

@@ -48,10 +48,11 @@ applets:
     $list: action-config/action[name={sequence}]
     cli_command: cli-choice/command
     wait: wait
-    continue_statement: continue
-    else_statement: else
-    end_statement: end
-    exit_statement: exit
+    # Upstream takes any value here; true and an empty mapping both write the statement.
+    continue_statement: [continue, {$also: continue}]
+    else_statement: [else, {$also: else}]
+    end_statement: [end, {$also: end}]
+    exit_statement: [exit, {$also: exit}]
     string_trim: string/trim
     string_first:
       $at: string/first
