@@ -37,6 +37,13 @@ class ManagedDevice:
         assert self.plan(configuration, **secrets).changes == ()
         return plan
 
+    def interrupt(self, configuration, *, applied):
+        """Leave what a write leaves when its outcome is a failure, or is never recorded."""
+        plan = self.plan(configuration)
+        self.record = encode_ownership(plan.pending_ownership)
+        if applied:
+            self.datastore.edit(build_edit(plan))
+
     def edit_by_hand(self, configuration):
         self.datastore.edit(build_native(render_configuration(configuration), redact=False))
 
@@ -82,6 +89,10 @@ def web(port_name, **values):
     return {"action": "permit", "protocol": "tcp", "source": {"any": True}, "destination": target, **values}
 
 
+def vrf(*targets):
+    return {"vrfs": [{"name": "BLUE", "address_family_ipv4": {"import_route_targets": list(targets)}}]}
+
+
 def resolvers(*addresses):
     return {"system": {"ip_name_servers": [f"192.0.2.{address}" for address in addresses]}}
 
@@ -113,6 +124,7 @@ TRANSITIONS = {
     "trunk from all": (trunk(), trunk(none=True)),
     "long trunk": (trunk(vlans={"ids": [10]}), trunk(vlans=ODD_VLANS)),
     "short trunk": (trunk(vlans=ODD_VLANS), trunk(vlans={"ids": [10]})),
+    "trunk list to a partial one": (trunk(vlans={"ids": [10]}), trunk(remove="20")),
     "atomic entry": (acl(web(80, log=True), web(22)), acl(web(443))),
     "leaf-list order": (resolvers(1, 2, 3), resolvers(4, 3, 1)),
     "list order": (classes("A", "B", "class-default"), classes("B", "C", "A", "class-default")),
@@ -167,28 +179,64 @@ class PlanCases:
         device.apply(vlans(20))
         assert device.snapshot() == expect(vlans(20))
 
+    def test_what_the_device_added_is_foreign_once_it_is_changed_by_hand(self, device):
+        plan = device.plan(vlans(10))
+        device.edit_by_hand(vlans({"id": 10, "name": "VLAN0010"}))
+        device.record = encode_ownership(settle_ownership(plan, device.observe(plan.desired)))
+        device.edit_by_hand(vlans({"id": 10, "name": "by-hand"}))
+        assert device.apply({}).retained == ("/vlan/vlan-list[id=10]",)
+
     def test_a_physical_port_is_emptied_and_not_deleted(self, device):
         device.edit_by_hand(port())
         device.apply(port(description="uplink"))
         assert device.apply({}).removed_entries == 1
         assert device.snapshot() == expect(port())
 
+    def test_a_default_vlan_is_not_deleted(self, device):
+        device.edit_by_hand(vlans(1))
+        device.apply(vlans(1))
+        assert device.apply({}).changes == ()
+
     def test_a_failed_write_claims_nothing_that_was_there(self, device):
         by_hand = port(
             description="management", ipv4={"address": "192.0.2.1", "address_mask": "255.255.255.0"}
         ) | vlans(10)
         device.edit_by_hand(by_hand)
-        failed = device.plan(port(description="management", ipv4={"address": "192.0.2.9"}) | vlans(10, 20))
-        device.record = encode_ownership(failed.pending_ownership)
+        device.interrupt(port(description="management", ipv4={"address": "192.0.2.9"}) | vlans(10, 20), applied=False)
         assert device.plan({}).changes == ()
 
     def test_a_write_whose_outcome_was_lost_is_owned(self, device):
         device.edit_by_hand(port())
-        plan = device.plan(port(description="uplink") | vlans({"id": 20, "name": "new"}))
-        device.record = encode_ownership(plan.pending_ownership)
-        device.datastore.edit(build_edit(plan))
+        device.interrupt(port(description="uplink") | vlans({"id": 20, "name": "new"}), applied=True)
         device.apply({})
         assert device.snapshot() == expect(port())
+
+    def test_a_lost_write_stays_owned_when_the_next_one_fails(self, device):
+        device.interrupt(vlans({"id": 20, "name": "a"}), applied=True)
+        device.interrupt(vlans({"id": 20, "name": "b"}), applied=False)
+        device.apply({})
+        assert device.snapshot() == expect({})
+
+    def test_a_failed_write_claims_no_entry_inside_one_of_ours(self, device):
+        device.apply(acl(web(80)))
+        device.edit_by_hand(acl(web(80), web(22)) | vrf("65000:2"))
+        device.apply(acl(web(80)) | vrf())
+        device.interrupt(acl(web(80), web(22)) | vrf("65000:2"), applied=False)
+        device.apply({})
+        assert device.snapshot() == expect(acl(web(22, sequence=20)) | vrf("65000:2"))
+
+    def test_a_failed_write_claims_nothing_that_is_created_later(self, device):
+        device.interrupt(acl(web(80)) | port(description="uplink"), applied=False)
+        device.edit_by_hand(acl(web(22)) | port())
+        device.apply(port(description="uplink"))
+        device.apply({})
+        assert device.snapshot() == expect(acl(web(22)) | port())
+
+    def test_a_lost_write_of_one_command_is_removed_whole(self, device):
+        device.edit_by_hand(acl(web(80), web(22)) | port())
+        device.interrupt(acl(web(443)) | trunk(vlans=ODD_VLANS), applied=True)
+        device.apply({})
+        assert device.snapshot() == expect(acl(web(22, sequence=20)) | port())
 
     def test_values_are_compared_by_meaning(self, device):
         address = {"ipv6": {"addresses": [{"prefix": "2001:DB8:0:0::1/64"}]}}
@@ -243,6 +291,19 @@ class PlanCases:
         record, removal = decode_ownership(device.record), device.apply(vlans(10))
         assert device.snapshot() == expect(vlans(10))
         assert "192.0.2.53" not in repr((first.changes, removal.changes, record))
+
+    def test_a_value_from_a_secret_stays_hidden_when_it_is_replaced_or_retained(self, device):
+        data = {"vrfs": [{"name": "(from secret)"}]} | port(description="(from secret)")
+        device.apply(data, secrets={"/vrfs/0/name": "a-value", "/interfaces/ethernets/0/description": "b-value"})
+        device.edit_by_hand({"vrfs": [{"name": "a-value", "description": "by-hand"}]})
+        plan = device.apply(port(description="plain"))
+        assert (len(plan.changes), len(plan.retained)) == (1, 1)
+        assert "-value" not in repr((plan.changes, plan.retained))
+
+    def test_an_entry_stays_owned_when_its_key_moves_to_a_secret(self, device):
+        device.apply({"vrfs": [{"name": "BLUE", "description": "a"}]})
+        device.apply({"vrfs": [{"name": "(from secret)"}]}, secrets={"/vrfs/0/name": "BLUE"})
+        assert device.snapshot() == expect({"vrfs": [{"name": "BLUE"}]})
 
     def test_released_keys_stay_on_the_device(self, device):
         device.apply(vlans(10) | resolvers(1))

@@ -151,6 +151,8 @@ class DataReader:
         value = DataValue(_format_scalar(source), pointer, shape, secret=shape.secret)
         if pointer in self._secrets:
             self.used_secrets.add(pointer)
+            if shape.choices and not shape.is_open:
+                return self._reject_value(pointer, "is a keyword and cannot come from a Secret")
             text = self._secrets[pointer]
             value.secret, value.unknown = True, text is None
             value.text = f"{SECRET_PLACEHOLDER} {pointer}" if text is None else text
@@ -185,7 +187,9 @@ def find_unused(data: Data) -> Iterator[MappingDiagnostic]:
         for item in data:
             yield from find_unused(item)
     elif isinstance(data, DataValue):
-        if not data.used and data.text != "false":
+        # `false` needs no effect, unless the key takes a word: YAML reads `off` and `no` as false too.
+        words = (*data.expected, *data.shape.choices) if not data.used else ()
+        if not data.used and (data.text != "false" or (words and not {"true", "false"} & set(words))):
             yield _explain_unused(data)
     else:
         below = [diagnostic for item in data.items.values() for diagnostic in find_unused(item)]

@@ -33,7 +33,7 @@ class TableReader:
     def __init__(self, release: str) -> None:
         self._release = release
         self._claimed: set[ConfigNode] = set()
-        self._indexes: dict[ConfigNode, dict[str, list[ConfigNode]]] = {}
+        self._indexes: dict[tuple[ConfigNode, int], dict[tuple[str, str], list[ConfigNode]]] = {}
 
     def read(
         self, variants: Iterable[Row | Group], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
@@ -124,9 +124,10 @@ class TableReader:
         items: dict[frozenset[tuple[Variable, Any]], Mutable],
     ) -> None:
         blank = (*scopes, {})
-        for cursor, bindings in self._match_path(group.path, blank, base, {}, virtual=not group.path.placeholders):
-            if group.prefix and not cursor[-1].keys[0].startswith(_fill(group.prefix, blank, bindings) or ""):
-                continue
+        prefix = (_fill(group.prefix, blank, {}) or "") if group.prefix else ""
+        for cursor, bindings in self._match_path(
+            group.path, blank, base, {}, virtual=not group.path.placeholders, prefix=prefix
+        ):
             # Where the path does not tell the items apart, the rows that every item writes do.
             is_entry = any(variable.up == 0 for variable in bindings)
             further = (
@@ -195,20 +196,31 @@ class TableReader:
         return bindings
 
     def _match_path(
-        self, path: PathTemplate, scopes: Scopes, base: Cursor, bindings: Bindings, *, virtual: bool = False
+        self,
+        path: PathTemplate,
+        scopes: Scopes,
+        base: Cursor,
+        bindings: Bindings,
+        *,
+        virtual: bool = False,
+        prefix: str = "",
     ) -> list[tuple[Cursor, Bindings]]:
-        """Return the nodes that the path can name. With `virtual`, a missing node counts, as the base of other paths."""
+        """Return the nodes that the path can name. With `virtual`, a missing node counts, as the base of other paths.
+
+        The first key of the last node must start with `prefix`.
+        """
         matches = [(base[:1] if path.absolute else base[: len(base) - path.up], bindings)]
         for step in path.steps:
+            start = prefix if step is path.steps[-1] else ""
             matches = [
                 ((*cursor, node), found)
                 for cursor, known in matches
-                for node, found in self._match_step(step, cursor[-1], scopes, known, virtual=virtual)
+                for node, found in self._match_step(step, cursor[-1], scopes, known, start, virtual=virtual)
             ]
         return [match for match in matches if virtual or match[0][-1].exists]
 
     def _match_step(
-        self, step: PathStep, parent: ConfigNode, scopes: Scopes, bindings: Bindings, *, virtual: bool
+        self, step: PathStep, parent: ConfigNode, scopes: Scopes, bindings: Bindings, prefix: str, *, virtual: bool
     ) -> list[tuple[ConfigNode, Bindings]]:
         matches = []
         for name in (
@@ -218,7 +230,7 @@ class TableReader:
             named = _unify(step.name, name, None, scopes, bindings)
             if named is None or step.keys.keys() != set(schema.keys):
                 continue
-            for node in self._find_candidates(step, parent, name, scopes, named):
+            for node in self._find_candidates(step, parent, name, scopes, named, prefix):
                 found: Bindings | None = named
                 for key, text in zip(schema.keys, node.keys, strict=False):
                     found = None if found is None else _unify(step.keys[key], text, schema.children[key], scopes, found)
@@ -229,18 +241,21 @@ class TableReader:
         return matches
 
     def _find_candidates(
-        self, step: PathStep, parent: ConfigNode, name: str, scopes: Scopes, bindings: Bindings
+        self, step: PathStep, parent: ConfigNode, name: str, scopes: Scopes, bindings: Bindings, prefix: str
     ) -> list[ConfigNode]:
         schema = parent.schema.children[name]
         keys = [_fill(step.keys[key], scopes, bindings) for key in schema.keys]
         if schema.kind != "leaf-list" and None not in keys:
             node_id = (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
             return [parent.children[node_id]] if node_id in parent.children else []
-        if parent not in self._indexes:
-            index = self._indexes[parent] = {}
+        if keys and keys[0] is not None:
+            prefix = normalize_value(schema.key_nodes[0], keys[0])
+        # Indexed by the start of the first key, so that each port or prefix list does not read all entries.
+        if (index := self._indexes.get((parent, len(prefix)))) is None:
+            index = self._indexes[parent, len(prefix)] = {}
             for node_id, child in parent.children.items():
-                index.setdefault(node_id[0], []).append(child)
-        return self._indexes[parent].get(name, [])
+                index.setdefault((node_id[0], "".join(node_id[1:2])[: len(prefix)]), []).append(child)
+        return index.get((name, prefix), [])
 
 
 def _lookup(variable: Variable, scopes: Scopes, bindings: Bindings) -> Any:

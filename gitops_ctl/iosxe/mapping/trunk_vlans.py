@@ -46,11 +46,11 @@ def _compute_allowed(node: ConfigNode | None, base: frozenset[int] = _ALL) -> fr
     return (base | parse_vlans(_list_added(node))) - parse_vlans(removed)
 
 
-def allows_same_vlans(desired: ConfigNode, observed: ConfigNode | None) -> bool:
-    """Return True if writing the desired nodes would not change the set of allowed VLANs."""
+def allows_same_vlans(desired: ConfigNode, observed: ConfigNode | None, *, replacing: bool) -> bool:
+    """Return True if merging the desired nodes, or `replacing` the observed ones with them, would not change the set of allowed VLANs."""
     try:
         allowed = _compute_allowed(observed)
-        return _compute_allowed(desired, allowed) == allowed
+        return _compute_allowed(desired, _ALL if replacing else allowed) == allowed
     except ValueError:
         return False
 

@@ -1,6 +1,6 @@
 """Lists differences leaf by leaf, without secrets."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
@@ -25,7 +25,7 @@ def list_edit_changes(
         path = (*steps, child.node.format_step(secret=is_hidden or bool(desired and desired.secret)))
         if desired is not None and desired.schema.kind == "leaf":
             if observed is not None or child.displaced or not desired.is_default or desired.secret:
-                yield _describe_leaf(desired, observed, path, mask)
+                yield _describe_leaf(desired, observed, path, mask, was_secret=bool(record and record.fingerprint))
             continue
         below = list(list_edit_changes(child, record or Ownership(), mask, path))
         if desired is not None and observed is None and not below and desired.schema.kind != "container":
@@ -35,8 +35,21 @@ def list_edit_changes(
         yield from below
 
 
-def _describe_leaf(desired: ConfigNode, old: ConfigNode | None, path: tuple[str, ...], mask: SecretMask) -> Change:
-    is_secret = desired.secret or bool(old and old.secret)
+def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: SecretMask) -> str:
+    """Return the path of the last of these nodes, without the keys that came from a Secret."""
+    path = ""
+    for node in nodes:
+        record, is_hidden = find_record(node, owned, mask)
+        path += f"/{node.format_step(secret=is_hidden)}"
+        owned = record or Ownership()
+    return path
+
+
+def _describe_leaf(
+    desired: ConfigNode, old: ConfigNode | None, path: tuple[str, ...], mask: SecretMask, *, was_secret: bool = False
+) -> Change:
+    # The record has a fingerprint for a write-only leaf too, whose value is no secret.
+    is_secret = desired.secret or bool(old and old.secret) or (was_secret and not desired.write_only)
     return Change(
         "create" if old is None else "update",
         path,

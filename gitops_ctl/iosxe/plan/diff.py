@@ -1,6 +1,5 @@
 """Compares a desired tree with a device, limited to what is declared or owned."""
 
-import hashlib
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Final, TypeAlias
@@ -8,17 +7,16 @@ from typing import Final, TypeAlias
 from msgspec.structs import replace
 
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
-from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, format_path
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
 from gitops_ctl.iosxe.mapping.trunk_vlans import allows_same_vlans, is_complete_list, is_trunk_vlans
 from gitops_ctl.iosxe.mapping.values import normalize_value
-from gitops_ctl.iosxe.plan.changes import diff_trees, list_edit_changes
+from gitops_ctl.iosxe.plan.changes import diff_trees, format_owned_path, list_edit_changes
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import order_entries
-from gitops_ctl.iosxe.plan.ownership import Ownership, find_owned_id
+from gitops_ctl.iosxe.plan.ownership import UNKNOWN, Ownership, confirm_record, find_owned_id, hash_content, is_written
 
 __all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "settle_ownership"]
 
-_UNKNOWN: Final = "?"
 _NOTHING: Final = Ownership()
 Trail: TypeAlias = tuple[ConfigNode, ...]
 
@@ -40,7 +38,7 @@ class _Planner:
     verifying: bool = False
     owned_entries: int = 0
     removed_entries: int = 0
-    retained: list[str] = field(default_factory=list)
+    retained: list[Trail] = field(default_factory=list)
 
     def plan_children(
         self, desired: ConfigNode | None, observed: ConfigNode | None, owned: Ownership, trail: Trail
@@ -50,18 +48,22 @@ class _Planner:
         plans: dict[str, _NodePlan] = {}
         for node_id, child in wanted.items():
             owned_id = find_owned_id(child, owned, self.mask)
-            plans[owned_id] = self._plan_node(
-                child, present.get(node_id), owned.children.get(owned_id), observed, trail
-            )
+            record = owned.children.get(owned_id)
+            if record is None and child.secret:
+                record = owned.children.get("\t".join(node_id))  # the key has moved to a Secret
+            plans[owned_id] = self._plan_node(child, present.get(node_id), record, observed, trail)
         is_atomic = not self.verifying and any(node.atomic for node in trail)
         for node_id, child in present.items() if is_atomic or owned.children.keys() - plans.keys() else ():
             if node_id in wanted:
                 continue
             owned_id = find_owned_id(child, owned, self.mask)
-            if owned_id in owned.children:
-                plans[owned_id] = self._plan_node(None, child, owned.children[owned_id], observed, trail)
+            if record := confirm_record(owned.children.get(owned_id), child):
+                plans[owned_id] = self._plan_node(None, child, record, observed, trail)
             elif is_atomic and _has_settings(child):
                 plans[owned_id] = _NodePlan(EditNode("remove", None, child))
+        for tag in observed.unmapped or () if observed else ():
+            if record := owned.children.get(tag):
+                plans[tag] = _NodePlan(owned=record, pending=record)
         edits = [plan.edit for plan in plans.values() if plan.edit]
         if observed is not None and desired is not None:
             _add_write_only_siblings(edits, desired, observed)
@@ -82,12 +84,13 @@ class _Planner:
         observed_parent: ConfigNode | None,
         trail: Trail,
     ) -> _NodePlan:
+        owned = confirm_record(owned, observed)
         if desired is not None and desired.exists:
             if desired.schema.kind == "leaf":
                 return self._plan_leaf(desired, observed, owned, observed_parent)
             if is_trunk_vlans(desired.schema):
                 return self._plan_trunk_vlans(desired, observed, owned, trail)
-            return self._plan_interior(desired, observed, owned, trail)
+            return self._plan_interior(desired, observed, owned, trail, atomic=desired.atomic)
         if observed is None:
             return _NodePlan()
         if desired is not None and desired.absent:
@@ -103,11 +106,11 @@ class _Planner:
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
     ) -> _NodePlan:
         """Compare the allowed VLANs as one set, and replace all of its nodes if it differs."""
-        plan = self._plan_interior(desired, observed, owned, trail)
-        is_complete = is_complete_list(desired)
-        if plan.owned is not None:
-            plan.owned.atomic = is_complete
-        if allows_same_vlans(desired, observed) and (observed is not None or (plan.edit and _is_change(plan.edit))):
+        plan = self._plan_interior(desired, observed, owned, trail, atomic=is_complete_list(desired))
+        # When our list has left the data, what remains there applies to all VLANs.
+        is_complete = is_complete_list(desired) or bool(owned and owned.atomic)
+        is_same = allows_same_vlans(desired, observed, replacing=is_complete)
+        if is_same and (observed is not None or (plan.edit and _is_change(plan.edit))):
             plan.edit = None
         elif observed is not None:
             edits = plan.edit.children if plan.edit else []
@@ -128,37 +131,36 @@ class _Planner:
             after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
             is_lost = observed is None and (parent is None or (owned is not None and owned.readable))
             differs = not self.verifying and (is_lost or owned is None or owned.fingerprint != after.fingerprint)
-            claim = None if observed else replace(after, fingerprint=_UNKNOWN)
+            claim = None if observed else replace(after, fingerprint=UNKNOWN)
             if differs and owned is not None:
                 # If the outcome of the write is lost, neither the old nor the new value may count as written.
-                owned = replace(owned, fingerprint=_UNKNOWN)
+                owned = replace(owned, fingerprint=UNKNOWN)
         else:
             if observed is not None:
                 differs = _normalize(desired) != _normalize(observed)
             else:
                 differs = not desired.is_default or bool(parent and _find_displaced(desired, parent))
-            claim = replace(after, expected=_hash_value(desired)) if differs else None
+            claim = replace(after, expected=hash_content(desired)) if differs else None
         # A default is not a change, but it is sent with a new parent like every other declared value.
         is_sent = differs or (parent is None and desired.is_default)
-        pending = claim if owned is None or (owned.expected and differs) else owned
+        pending = owned or claim
         return _NodePlan(EditNode("merge", desired, observed) if is_sent else None, after, pending)
 
     def _plan_interior(
-        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
+        self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail, *, atomic: bool
     ) -> _NodePlan:
         edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
         is_container = desired.schema.kind == "container"
         preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
         keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
-        after = Ownership(children, desired.key, keep=keep, atomic=desired.atomic, preexisting=preexisting)
-        # An entry that someone else created becomes ours only when the write has succeeded.
-        before = owned or replace(after, keep=keep or preexisting, atomic=after.atomic and not preexisting)
+        after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
         self.owned_entries += bool(owned and desired.keys)
         edit = None
         if (observed is None and not is_container) or any(_is_change(child) for child in edits):
             edit = EditNode("replace" if desired.atomic and observed else "merge", desired, observed, edits)
         elif observed is None and edits:
             edit = EditNode("merge", desired, None, edits) if trail and not self.verifying else None
+        before = owned or _claim_interior(desired, after, is_changed=edit is not None)
         return _NodePlan(edit, after, replace(before, children=pending_children))
 
     def _plan_undeclared(
@@ -175,7 +177,7 @@ class _Planner:
                 self.owned_entries += removed
                 self.removed_entries += removed
                 return _NodePlan(EditNode("remove", None, observed), pending=owned)
-            self.retained.append(format_path((*trail, observed)))
+            self.retained.append((*trail, observed))
         edits, children, pending_children = self.plan_children(
             absences, observed, owned or _NOTHING, (*trail, observed)
         )
@@ -192,8 +194,8 @@ class _Planner:
         if not (observed.unmapped or {}).keys() <= owned.children.keys():
             return True
         for child, record in self._pair_children(observed, owned):
-            if record is None or not _is_written(child, record):
-                if _has_settings(child) or child.unmapped:
+            if record is None or not is_written(child, record):
+                if _has_settings(child) or _has_unmapped(child):
                     return True
             elif not record.atomic and self._holds_foreign(child, record):
                 return True
@@ -209,10 +211,20 @@ class _Planner:
             yield child, owned.children.get(find_owned_id(child, owned, self.mask))
 
 
+def _claim_interior(desired: ConfigNode, after: Ownership, *, is_changed: bool) -> Ownership:
+    """Return the record of a newly declared node for the time in which the outcome of the write is not known."""
+    if after.atomic:
+        return replace(after, expected=hash_content(desired) if is_changed else UNKNOWN)
+    if after.preexisting or desired.permanent:
+        # Someone else's entry becomes ours only when the write has succeeded. A port can appear without any write.
+        return replace(after, keep=True, preexisting=True, expected=UNKNOWN)
+    return after
+
+
 def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _NodePlan:
     if owned is None or owned.implicit:
         return _NodePlan(owned=owned, pending=owned)
-    if owned.keep or observed.is_default or not _is_written(observed, owned):
+    if owned.keep or observed.is_default:
         return _NodePlan()
     return _NodePlan(EditNode("remove", None, observed), pending=owned)
 
@@ -230,7 +242,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
         pending_ownership=Ownership(pending),
         owned_entries=planner.owned_entries,
         removed_entries=planner.removed_entries,
-        retained=tuple(planner.retained),
+        retained=tuple(format_owned_path(trail, ownership, desired.mask) for trail in planner.retained),
     )
 
 
@@ -262,7 +274,10 @@ def _settle(
             and child.schema.kind != "container"
             and (child_edit.observed is None or child_edit.operation == "replace")
         )
-        record = children.get(owned_id) or Ownership(key=owned.key, implicit=True)
+        record = children.get(owned_id)
+        if record is None:
+            expected = hash_content(child) if child.schema.kind == "leaf" and not child.secret else ""
+            record = Ownership(key=owned.key, implicit=True, expected=expected)
         children[owned_id] = _settle(record, child_edit, child, mask, is_new=is_new or is_created)
     for tag in observed.unmapped or () if is_new else ():
         children[tag] = Ownership(key=owned.key, implicit=True)
@@ -273,12 +288,8 @@ def _normalize(leaf: ConfigNode) -> str:
     return normalize_value(leaf.schema, leaf.value)
 
 
-def _hash_value(leaf: ConfigNode) -> str:
-    return hashlib.sha256(_normalize(leaf).encode()).hexdigest()[:6]
-
-
-def _is_written(observed: ConfigNode, owned: Ownership) -> bool:
-    return not owned.expected or owned.expected == _hash_value(observed)
+def _has_unmapped(node: ConfigNode) -> bool:
+    return bool(node.unmapped) or any(_has_unmapped(child) for child in node.children.values())
 
 
 def _has_settings(node: ConfigNode) -> bool:

@@ -2,8 +2,9 @@
 
 import base64
 import binascii
+import hashlib
 import zlib
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import Final
 
 import msgspec
@@ -12,7 +13,9 @@ from msgspec.structs import replace
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.mapping.values import normalize_value
 
+UNKNOWN: Final = "?"
 _FORMAT: Final = "1:"
 _HIDDEN: Final = "\t\t"
 _MAX_DECODED_BYTES: Final = 64 << 20
@@ -30,7 +33,8 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         preexisting: the node was on the device before we declared it.
         fingerprint: of the secret or write-only value that was last written; "?" if that is not known.
         readable: the device shows this secret or write-only leaf, so its absence is drift.
-        expected: the write of this leaf is not confirmed. It is ours only if the device has the value with this hash.
+        expected: the node is implicit, or its write is not confirmed. It is ours only if the device has the content with
+            this hash. "?" for an entry of which only what is below can be ours.
     """
 
     children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
@@ -85,6 +89,37 @@ def find_record(node: ConfigNode, parent: Ownership, mask: SecretMask) -> tuple[
         return None, False
     owned_id = find_owned_id(node, parent, mask)
     return parent.children.get(owned_id), _HIDDEN in owned_id
+
+
+def hash_content(node: ConfigNode) -> str:
+    """Return a short hash of a leaf's value, or of the settings below a node. Secrets below it are left out."""
+    content = (
+        normalize_value(node.schema, node.value) if node.schema.kind == "leaf" else repr(sorted(_list_settings(node)))
+    )
+    return hashlib.sha256(content.encode()).hexdigest()[:6]
+
+
+def _list_settings(node: ConfigNode, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
+    for node_id, child in node.children.items():
+        if child.exists and not child.secret and not child.is_default:
+            if child.schema.kind != "container":
+                yield (*path, *node_id, normalize_value(child.schema, child.value))
+            if child.children:
+                yield from _list_settings(child, (*path, *node_id))
+
+
+def is_written(observed: ConfigNode, record: Ownership) -> bool:
+    """Return False if the record is for other content than the device has."""
+    return not record.expected or (record.expected != UNKNOWN and record.expected == hash_content(observed))
+
+
+def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Ownership | None:
+    """Decide an unconfirmed record by what the device has: return it confirmed, or None if the node is not ours."""
+    if record is None or not record.expected or (record.expected == UNKNOWN and not record.atomic):
+        return record
+    if observed is None or not is_written(observed, record):
+        return None
+    return record if record.implicit else replace(record, expected="")
 
 
 def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:

@@ -27,6 +27,7 @@ ERRORS = {
     "list for value": (port(description=["a"]), f"{PORT}/description"),
     "word for flag": (port(shutdown="no"), f"{PORT}/shutdown"),
     "address": (port(ipv4={"address": "192.0.2.300"}), f"{PORT}/ipv4/address"),
+    "false for a word": (port(ospf={"network_type": False}), f"{PORT}/ospf/network_type"),
     "node name": (port(speed=123), f"{PORT}/speed"),
     "mode": (port(switchport={"mode": "trunc", "access_vlan": 10}), f"{PORT}/switchport/mode"),
     "interface type": (port(type="Gigabit", description="a"), f"{PORT}/type"),
@@ -76,6 +77,13 @@ def test_an_invalid_secret_is_not_quoted():
     with pytest.raises(InvalidConfiguration) as raised:
         render_configuration(vlans({"id": "(from secret)"}), secrets={"/vlan/vlans/0/id": "hidden-value"})
     assert "hidden-value" not in repr(raised.value.diagnostics)
+
+
+def test_a_keyword_cannot_come_from_a_secret():
+    pointer = f"{PORT}/switchport/mode"
+    with pytest.raises(InvalidConfiguration) as raised:
+        render_configuration(port(switchport={"mode": "(from secret)"}), secrets={pointer: "access"})
+    assert [diagnostic.pointer for diagnostic in raised.value.diagnostics] == [pointer]
 
 
 def test_a_secret_reference_must_point_to_a_value():

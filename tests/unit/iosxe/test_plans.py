@@ -6,7 +6,7 @@ from lxml import etree
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
-from gitops_ctl.iosxe.plan.diff import compute_plan, diff_trees
+from gitops_ctl.iosxe.plan.diff import compute_plan, diff_trees, settle_ownership
 from gitops_ctl.iosxe.plan.ownership import decode_ownership
 from gitops_ctl.local.simulators.iosxe.datastore import apply_edit, render_xml
 from tests.support.iosxe_plans import ManagedDevice, PlanCases, port, resolvers, user, vlans
@@ -39,6 +39,25 @@ def test_a_node_that_no_table_knows_keeps_its_entry(device):
     etree.SubElement(native[0][0], "{urn:example}unknown")
     plan = compute_plan(render_configuration({}), parse_native(native), decode_ownership(device.record))
     assert (plan.changes, plan.retained) == ((), ("/vlan/vlan-list[id=10]",))
+
+
+def test_an_unknown_node_keeps_its_entry_at_any_depth(device):
+    loopback = {"id": 1}
+    device.apply({"interfaces": {"loopbacks": [loopback]}})
+    native = build_native(render_configuration({"interfaces": {"loopbacks": [loopback | {"igmp": {"version": 3}}]}}))
+    native.find(".//{*}igmp/{*}version").tag = "{urn:example}unknown"
+    plan = compute_plan(render_configuration({}), parse_native(native), decode_ownership(device.record))
+    assert (plan.changes, plan.retained) == ((), ("/interface/Loopback[name=1]",))
+
+
+def test_an_unknown_node_that_the_device_added_is_remembered_across_plans(device):
+    plan = device.plan(vlans(10))
+    native = build_native(plan.desired)
+    etree.SubElement(native[0][0], "{urn:example}unknown")
+    observed = parse_native(native)
+    again = compute_plan(plan.desired, observed, settle_ownership(plan, observed))
+    for record in (again.pending_ownership, settle_ownership(again, observed)):
+        assert compute_plan(render_configuration({}), observed, record).removed_entries == 1
 
 
 def test_a_setting_whose_deletion_would_not_undo_it_is_left(device):

@@ -1,6 +1,7 @@
 $at: vlan
 vlans:
   $list: vlan-list[id={id}]
+  $permanent: id=1|1002|1003|1004|1005  # a switch refuses to delete its default VLANs
   name: name
   shutdown: shutdown
   remote_span: remote-span
