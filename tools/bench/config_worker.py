@@ -1,0 +1,144 @@
+"""One network worker that configures a fleet: its memory, and what a check of an unchanged device costs.
+
+The worker is the product's own process on a real API server. The manager creates Leases and rights and is then stopped,
+so that the benchmark can grant every device at once. The switches are simulators behind SSH in this process.
+"""
+
+import time
+from collections import Counter
+from collections.abc import Sequence
+from contextlib import AsyncExitStack
+from typing import Any
+
+import aiohttp
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.local.deviceworkers import Workplace, pod_kubeconfig, worker_pod
+from gitops_ctl.local.simulators.iosxe.server import SwitchServer
+from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.local.supervise import Family
+from tools.bench.devices import Site, serial
+from tools.bench.figures import Figure, Report, Target
+from tools.bench.fleetrest import OPTIONS, free_address, until
+from tools.bench.process import cpu_s, rss_mib
+from tools.bench.realfleet import RealFleet, looks_in
+from tools.bench.world import World
+
+MAX_MEMORY_MIB = 300
+_BINDING = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-config-status"
+_PROCESS = "worker-network"
+_VLANS = range(10, 60)
+_PORTS = range(1, 49)
+
+
+async def measure_config_worker(report: Report, made: World, *, devices: int) -> None:
+    """Apply an access switch's configuration to every device, then check each of them once more."""
+    site = Site(1, devices)
+    names = [tree["metadata"]["name"] for tree in site.devices()]
+    switches = [SimulatedSwitch(name, serial=serial(name)) for name in names]
+    configs = f"/apis/config.cisco.vk/v1alpha1/namespaces/{site.spaces[0]}/iosxeconfigs"
+    async with AsyncExitStack() as stack:
+        server, family = stack.enter_context(SwitchServer()), Family()
+        stack.push_async_callback(family.stop)
+        login = {key: value.decode() for key, value in server.build_credentials().items()}
+        await _install_fleet(made, Site(1, devices, 0, [server.add(switch).port for switch in switches], login))
+        for name in names:
+            await _declare(made, configs, name)
+        began = time.monotonic()
+        metrics = await _start_worker(made, family, site.spaces[0])
+        in_sync = f'gitops_ctl_device_worker_configs{{phase="InSync"}} {devices}.0'
+        await until(lambda: _has_metric(metrics, in_sync), "every device is in sync", limit_s=900.0, poll_s=1.0)
+        what = f"worker that configures {devices} devices with {len(_PORTS)} ports and {len(_VLANS)} VLANs"
+        report.add(Figure(f"{what}, first apply", "s", (time.monotonic() - began,)))
+        pid = family.pids[_PROCESS]
+        used_s = cpu_s(pid)
+        requests = await _check_all(made, configs, switches, metrics)
+        reads = requests.pop("get-config", 0)
+        report.add(
+            Figure("the same, peak memory", "MiB", (rss_mib(pid, peak=True),), target=Target(MAX_MEMORY_MIB)),
+            Figure("check of an unchanged device, reads", "", (reads / devices,), target=Target(1)),
+            Figure("the same, other requests", "", (requests.total() / devices,), target=Target(0)),
+            Figure("the same, CPU of the worker", "ms", ((cpu_s(pid) - used_s) / devices * 1000,)),
+        )
+
+
+async def _install_fleet(made: World, site: Site) -> None:
+    fleet = RealFleet(made, site)
+    await fleet.install()
+    await made.start_manager(*OPTIONS)
+    await fleet.let_stand_ins_in()
+    await made.client.delete(_BINDING)
+    await fleet.until_ready()
+    await made.stop_manager()
+
+
+async def _declare(made: World, configs: str, name: str) -> None:
+    ports = [
+        {
+            "type": "GigabitEthernet",
+            "id": f"1/0/{port}",
+            "description": f"desk {port} of {name}",
+            "switchport": {"mode": "access", "access_vlan": _VLANS[port]},
+        }
+        for port in _PORTS
+    ]
+    vlans = [{"id": vlan, "name": f"users-{vlan}"} for vlan in _VLANS]
+    inline = {"vlan": {"vlans": vlans}, "interfaces": {"ethernets": ports}}
+    spec = {"deviceRef": {"name": name}, "source": {"inline": inline}, "driftPolicy": "revert"}
+    tree: Any = {"apiVersion": "config.cisco.vk/v1alpha1", "kind": "IOSXEConfig", "metadata": {"name": name}}
+    await made.client.create(configs, {**tree, "spec": {**spec, "driftDetectInterval": "1h"}})
+    grant: Any = {"status": {"grant": {"generation": 1, "state": "Granted"}}}
+    await made.client.patch_merge(f"{configs}/{name}", grant, subresource="status")
+
+
+async def _start_worker(made: World, family: Family, namespace: str) -> str:
+    """Start the network plane and return the address of its metrics."""
+    folder, metrics = made.folder / "workers", free_address()
+    folder.mkdir(exist_ok=True)
+    pod = await worker_pod(made.client, namespace=namespace, plane="network")
+    kubeconfig = await pod_kubeconfig(
+        made.client,
+        pod,
+        namespace=namespace,
+        server=made.plane.url,
+        authority=made.plane.folder.certs / "ca.crt",
+        path=folder / "worker.kubeconfig",
+    )
+    options = {"network": (f"--metrics-address={metrics}", "--log-level=warning")}
+    place = Workplace(namespace, folder, {"PYTHONDONTWRITEBYTECODE": ""}, options)
+    await family.spawn(place.process("network", pod, kubeconfig=kubeconfig))
+    return metrics
+
+
+async def _check_all(made: World, configs: str, switches: Sequence[SimulatedSwitch], metrics: str) -> Counter[str]:
+    """Ask for one check of each device and return the requests that the switches got."""
+    expected = looks_in(await _read_metrics(metrics), "config") + len(switches)
+    request: Any = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "bench"}}}
+    for switch in switches:
+        switch.requests.clear()
+        await made.client.patch_merge(f"{configs}/{switch.name}", request)
+
+    async def is_done() -> bool:
+        statuses: Any = [tree["status"] for tree in (await made.client.list_all(configs)).items]
+        return all(status.get("lastHandledReconcileAt") == "bench" for status in statuses)
+
+    await until(lambda: _has_checked(metrics, expected), "every device is read", limit_s=300.0, poll_s=1.0)
+    await until(is_done, "every request is answered", poll_s=1.0)
+    # <get> is the worker's network sample, which has its own schedule.
+    return Counter(name for switch in switches for name in switch.requests if name not in ("get", "close-session"))
+
+
+async def _read_metrics(address: str) -> str:
+    try:
+        async with aiohttp.ClientSession() as session, session.get(f"http://{address}/metrics") as answer:
+            return await answer.text()
+    except aiohttp.ClientError:
+        return ""  # it does not listen yet
+
+
+async def _has_metric(address: str, line: str) -> bool:
+    return line in await _read_metrics(address)
+
+
+async def _has_checked(address: str, count: float) -> bool:
+    return looks_in(await _read_metrics(address), "config") >= count
