@@ -31,6 +31,7 @@ from gitops_ctl.topology.maintenance_plan import (
     MaintenanceSeen,
     MaintenanceStep,
     deletion_problem,
+    holder_of,
     is_open,
     operation_to_read,
     plan_maintenance,
@@ -279,8 +280,14 @@ class _Pass:
         self._written.add(self._key, written)
         for kind, (word, reason, message) in told(object_at(self._device, "status"), status).items():
             is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
+            is_routine = kind == names.MAINTENANCE_READY and self._is_being_configured(status)
             if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
-                self._ports.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
+                self._ports.emit(self._device, "Warning" if is_bad and not is_routine else "Normal", reason, message)
+
+    def _is_being_configured(self, status: JsonObject) -> bool:
+        """Return True if a configuration write holds the Lease, and no upgrade is left unfinished."""
+        is_write = holder_of(self._lease()).startswith(names.HOLDER_WRITE)
+        return is_write and not is_open(object_at(status, "maintenanceSession"))
 
     def _again(self, status: JsonObject) -> float | None:
         """Soon while something is not ready; else when the evidence is due."""
