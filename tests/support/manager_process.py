@@ -25,6 +25,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.mapper import Mapper
 from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.local.binaries import find_binaries
 from gitops_ctl.local.product import PRODUCT_MANAGER, install_product, product_objects
 from tests.support.cluster import AuditLog, ControlPlaneHandle, _shared_control_plane
 from tests.support.forks import Forked
@@ -243,7 +244,7 @@ def manager_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: str) -> C
     """A second control plane of this run, for managers that run as processes."""
     base = tmp_path_factory.getbasetemp()
     shared = base if worker_id == "master" else base.parent
-    return asyncio.run(_shared_control_plane(shared / PLANE_FOLDERS["managed"]))
+    return asyncio.run(_shared_control_plane(shared / PLANE_FOLDERS["managed"], find_binaries))
 
 
 @pytest.fixture(name="managed")
