@@ -7,6 +7,7 @@ from functools import cache
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.iosxe.mapping.collector import pause_collector
 from gitops_ctl.iosxe.mapping.data import (
     DataReader,
     MappingDiagnostic,
@@ -36,10 +37,10 @@ class InvalidConfiguration(Refused):
 
 
 def validate_configuration(
-    configuration: JsonObject, *, secret_pointers: Iterable[str] = ()
+    configuration: JsonObject, *, secret_pointers: Iterable[str] = (), release: str = ""
 ) -> list[MappingDiagnostic]:
     """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked."""
-    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), "")[1]
+    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), release)[1]
 
 
 def render_configuration(
@@ -73,6 +74,7 @@ def _get_process_key() -> bytes:
     return os.urandom(32)
 
 
+@pause_collector()
 def _render(
     configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, release: str
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:

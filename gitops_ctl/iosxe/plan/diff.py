@@ -6,6 +6,7 @@ from typing import Final, TypeAlias
 
 from msgspec.structs import replace
 
+from gitops_ctl.iosxe.mapping.collector import pause_collector
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
 from gitops_ctl.iosxe.mapping.trunk_vlans import allows_same_vlans, is_complete_list, is_trunk_vlans
@@ -229,6 +230,7 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _Nod
     return _NodePlan(EditNode("remove", None, observed), pending=owned)
 
 
+@pause_collector()
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
     """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
     planner = _Planner(desired.mask)
