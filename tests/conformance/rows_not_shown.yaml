@@ -25,17 +25,9 @@
   checks: [libyang]
   reason: It needs a second action in the same class, and a generated case has one item in each list.
 
-- rows: ['interfaces.\w+.subinterfaces.logging_event_link_status']
-  checks: [libyang]
-  reason: The YANG allows the node only on an interface whose name has no dot.
-
 - rows: ['routing.ospf_processes.passive_interface_default .* \(2\)']
   checks: [generate]
   reason: This variant exists to refuse the default beside a list of passive interfaces, which YANG excludes.
-
-- rows: ['interfaces.\w+.switchport.trunk_allowed_vlans.all']
-  checks: [netconfd]
-  reason: Allowed VLANs are compared as a set. A new port allows all of them already, so nothing is sent.
 
 - rows: ['routing.ospf_processes.non_passive_interfaces.*']
   checks: [libyang, netconfd]

@@ -259,6 +259,11 @@ class PlanCases:
             ("10", "10,20")
         ]
 
+    def test_all_false_does_not_open_a_trunk(self, device):
+        device.edit_by_hand(trunk(vlans="10"))
+        assert device.plan(trunk(all=False)).changes == ()
+        assert device.plan(trunk(all=False, vlans="10")).changes == ()
+
     def test_foreign_entries_stay_in_an_ordered_list(self, device):
         device.edit_by_hand(resolvers(9, 1, 8))
         device.apply(resolvers(2, 1))

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
 from gitops_ctl.iosxe.mapping.reverse import TableReader
 from gitops_ctl.iosxe.mapping.table import Shape, list_table_keys, load_table
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
@@ -32,11 +32,13 @@ def import_configuration(observed: ConfigNode, *, release: str = "", keep_secret
         if (value := reader.read(table.variants, table.shape, (), (observed,))) is not None:
             configuration[key] = value
     while True:
-        try:
+        # Warnings count too: a value that has no effect would only seem to be managed.
+        diagnostics = validate_configuration(configuration, release=release)
+        wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
+            item.pointer for item in diagnostics
+        }
+        if not wrong:
             desired = render_configuration(configuration, release=release)
-        except InvalidConfiguration as error:
-            wrong = {diagnostic.pointer for diagnostic in error.diagnostics}
-        else:
             changes = compute_plan(desired, observed, Ownership()).changes
             wrong = {
                 change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)

@@ -1,5 +1,7 @@
 """Validation, rendering and import through the mapping tables."""
 
+import gc
+
 import jsonschema_rs
 import pytest
 from lxml import etree
@@ -114,6 +116,19 @@ def test_import_gives_back_the_data_and_lists_the_rest():
     result = import_configuration(parse_native(native))
     assert result.configuration == data | user(secret="(from secret)")
     assert (result.secret_pointers, result.unmapped) == (("/aaa/usernames/0/secret",), ("/unknown",))
+
+
+def test_import_writes_no_value_that_has_no_effect():
+    native = build_native(render_configuration(port(switchport={"mode": "access", "access_vlan": 10})))
+    etree.strip_elements(native, "{*}mode")
+    result = import_configuration(parse_native(native))
+    assert result.configuration == port()
+    assert [path.endswith("/access/vlan/vlan") for path in result.unmapped] == [True]
+
+
+def test_rendering_leaves_the_garbage_collector_on():
+    validate_configuration(vlans(10))
+    assert gc.isenabled()
 
 
 def test_import_tells_apart_the_items_that_have_no_node_of_their_own():

@@ -155,7 +155,7 @@ $blocks:
     trunk_allowed_vlans:
       $at: trunk/allowed/vlan-v2
       vlans: {$to: vlan-choices/vlans, $convert: trunk_vlans}
-      all: vlan-choices/all
+      all: {$to: vlan-choices/all, $when: .!=false}  # false names no set, and must not replace a list
       none: vlan-choices/none
       add: {$to: "add-vlans/add[vlans={.}]", $convert: vlan_set}
       except: {$to: except, $convert: vlan_set}
@@ -264,6 +264,7 @@ ethernets:
     $list: ../{^type:@ethernet}[name={id}]
     $prefix: "{^id}."
     <<: *port
+    logging_event_link_status: *missing
 port_channels:
   $list: Port-channel[name={id}]
   <<: *switched
@@ -274,6 +275,7 @@ port_channels:
     $prefix: "{^id}."
     <<: *port
     snmp_trap_link_status: *missing
+    logging_event_link_status: *missing
     mpls: *missing
     ipv4:
       <<: *ipv4
