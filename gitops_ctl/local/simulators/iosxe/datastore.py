@@ -4,7 +4,6 @@ A tree maps child names to a text (leaf), a tree (container), or a mapping from 
 leaf-list). Trees are never changed in place, so an edit is atomic and a copy of a datastore costs nothing.
 """
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache
@@ -22,8 +21,6 @@ Keys: TypeAlias = tuple[str, ...]
 
 NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
 _OPERATION: Final = f"{{{NETCONF}}}operation"
-_YANG: Final = "{urn:ietf:params:xml:ns:yang:1}"
-_PREDICATE: Final = re.compile(r"""\[\s*(?:[\w.-]+:)?([\w.-]+)\s*=\s*(?:'([^']*)'|"([^"]*)")\s*\]""")
 _LISTS: Final = ("list", "leaf-list")
 
 
@@ -126,8 +123,6 @@ def _edit_entry(node: YangNode, entries: dict[Keys, Any], element: etree._Elemen
         entries.pop(keys, None)
         return False
     entries[keys] = {**dict(zip(node.keys, keys, strict=True)), **entry} if node.kind == "list" else entry
-    if (where := element.get(f"{_YANG}insert")) is not None:
-        _move_entry(node, entries, keys, where, _read_anchor(node, element), path)
     return True
 
 
@@ -140,27 +135,6 @@ def _read_keys(node: YangNode, element: etree._Element, path: str) -> Keys:
             raise RpcFailure("missing-element", f"the key {key.name} is missing", path=path)
         keys.append(_read_value(key, leaf, f"{path}/{key.name}"))
     return tuple(keys)
-
-
-def _read_anchor(node: YangNode, element: etree._Element) -> Keys:
-    if node.kind == "leaf-list":
-        return (element.get(f"{_YANG}value", ""),)
-    values = {name: single or double for name, single, double in _PREDICATE.findall(element.get(f"{_YANG}key", ""))}
-    return tuple(values.get(name, "") for name in node.keys)
-
-
-def _move_entry(node: YangNode, entries: dict[Keys, Any], keys: Keys, where: str, anchor: Keys, path: str) -> None:
-    if not node.user_ordered or where not in ("first", "last", "before", "after"):
-        raise RpcFailure("unknown-attribute", f"cannot insert {where} in this list", path=path)
-    order = [other for other in entries if other != keys]
-    if where in ("first", "last"):
-        order.insert(0 if where == "first" else len(order), keys)
-    elif anchor in order:
-        order.insert(order.index(anchor) + (where == "after"), keys)
-    else:
-        raise RpcFailure("bad-attribute", "the entry to insert at does not exist", path=path)
-    for other in order:
-        entries[other] = entries.pop(other)
 
 
 def render_xml(tree: Tree, filters: Sequence[etree._Element] | None = None) -> str:

@@ -10,7 +10,7 @@ from gitops_ctl.device.netconf import Limits, NetconfClient, endpoint_of
 from gitops_ctl.device.netconf_edit import NetconfEditor
 from gitops_ctl.local.simulators.iosxe.switch import Fault, SimulatedSwitch
 from tests.support.configurable_device import CISCO, list_vlans, native, vlan, vlans
-from tests.unit.iosxe.transaction.test_device_contract import loopback, policy
+from tests.unit.iosxe.transaction.test_device_contract import loopback
 
 
 def management(content):
@@ -87,13 +87,6 @@ def test_a_leaf_with_its_default_is_left_out():
     for value, expected in (("false", "false"), ("true", None)):
         switch.edit(loopback(f"<ip><proxy-arp>{value}</proxy-arp></ip>"))
         assert switch.read().findtext(".//{*}proxy-arp") == expected
-
-
-def test_insert_places_and_moves_entries():
-    switch = SimulatedSwitch("access-1")
-    switch.edit(policy(("z", ""), ("a", ""), ("m", 'yang:insert="after" yang:key="[k:name=\'z\']"')))
-    switch.edit(policy(("a", 'yang:insert="first"'), ("b", 'yang:insert="before" yang:key="[name=\'m\']"')))
-    assert [name.text for name in switch.read().iterfind(".//{*}class/{*}name")] == ["a", "z", "b", "m"]
 
 
 @pytest.mark.parametrize(("kind", "expected"), [("drop-before", {}), ("drop-after", {30: None}), ("silent", {})])
