@@ -15,10 +15,10 @@ from gitops_ctl.cli.checktarget import Scope, open_repository, target_of
 from gitops_ctl.cli.findings import FORMS, Findings, write_findings
 from gitops_ctl.cli.topology.options import check_options
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.collector import pause_collector
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
-from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.documents.checkcache import CheckCache
 from gitops_ctl.documents.problem import Problem, in_reading_order
 from gitops_ctl.documents.repository import Accepted, CheckRequest, check_repository
@@ -131,7 +131,7 @@ def check(  # noqa: PLR0913 - one parameter for each option
         about_shared=frozenset({GroupKind(CONFIG_GROUP, "IOSXEConfig")}),
     )
     try:
-        with without_cycle_search():
+        with pause_collector():
             findings = _find_problems(request, target, use_cache=not no_cache)
     except OSError as error:
         raise Refused(f"cannot be read: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)) from error

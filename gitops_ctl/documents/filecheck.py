@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.collector import pause_collector
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
-from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.documents.checkcache import digest_of
 from gitops_ctl.documents.filereport import FileReport
 from gitops_ctl.documents.loader import Document, load
@@ -77,7 +77,7 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
 
 
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
-    with without_cycle_search(), _judge(inputs) as judge:
+    with pause_collector(), _judge(inputs) as judge:
         checker = UnitChecker(inputs.units, crds=inputs.crds, spare_crds=inputs.spare_crds, policies=judge)
         reports = []
         for path in paths:

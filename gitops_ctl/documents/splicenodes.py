@@ -15,7 +15,7 @@ from yaml.parser import Parser
 from yaml.reader import Reader
 from yaml.scanner import Scanner
 
-from gitops_ctl.documents.batch import without_cycle_search
+from gitops_ctl.core.collector import pause_collector
 from gitops_ctl.documents.splicerefusal import SpliceRefused
 
 MERGE: Final = "<<"
@@ -114,7 +114,7 @@ def read_nodes(text: str, *, above: int = 0, quickly: bool = False) -> tuple[Nod
         SpliceRefused: not YAML, a template, nested too deep, a key that stands twice, or too much to be edited.
     """
     try:
-        with without_cycle_search():
+        with pause_collector():
             parser = CParser(text.encode()) if quickly else _Parser(text)
             roots = _Builder(parser, above=above, most=sys.maxsize if quickly else MOST_EDITED).documents()
     except yaml.YAMLError as error:

@@ -21,8 +21,8 @@ from typing import Final
 import pygit2
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.collector import pause_collector
 from gitops_ctl.core.errors import InternalError, Refused
-from gitops_ctl.documents.batch import without_cycle_search
 from gitops_ctl.git.child import end_session, environment, read_up_to, tell
 from gitops_ctl.git.failures import own_machine
 from gitops_ctl.git.fetch_child import die_with_parent
@@ -135,7 +135,7 @@ def serve(arguments: list[str], *, prepare: Callable[[str], None]) -> None:
     order = order_from_bytes(sys.stdin.buffer.read())
     _bound(int(seconds), int(memory))
     try:
-        with without_cycle_search():
+        with pause_collector():
             report = check_pull(order)
     except (MemoryError, RecursionError):
         report = report_of_error(_unfinished("at its limit of memory", order))
