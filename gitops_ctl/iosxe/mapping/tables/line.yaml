@@ -26,8 +26,9 @@ consoles:
 vtys:
   $list: vty[first={number_from}]
   <<: *line
-  number_from: {$to: last, $when: "!number_to"}
-  number_to: last
+  # Removing `last` would shrink the range of lines.
+  number_from: {$to: last, $when: "!number_to", $permanent: always}
+  number_to: {$to: last, $permanent: always}
   access_classes:
     $list: access-class/acccess-list[direction={direction}]
     access_list: access-list
