@@ -6,7 +6,7 @@ The rules err on the side of caution: a false alarm costs a consent, a miss can 
 import ipaddress
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
 from lxml import etree
@@ -14,15 +14,29 @@ from lxml import etree
 from gitops_ctl.iosxe.plan.paths import split_path
 
 _NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
-_ACL_CONTAINERS: Final = ("{*}access-group", "{*}traffic-filter", "{*}access-class", "{*}acl")
 _ACCESS: Final = (
     *("line vty", "aaa", "username", "user-name", "enable", "login", "control-plane", "netconf", "netconf-yang"),
     *("tacacs", "tacacs-server", "radius", "radius-server", "ip tacacs", "ip radius", "ip ssh", "crypto key"),
+    *("crypto pki", "zone-pair", "stackwise-virtual", "event manager"),
 )
-_ROUTES: Final = ("ip route", "ipv6 route", "ip default-gateway", "ip routing", "ip routing-conf", "router")
+_ROUTES: Final = (
+    *("ip route", "ipv6 route", "ip default-gateway", "router"),
+    *("ip routing", "ip routing-conf", "ip routing-new", "ipv6 unicast-routing"),
+)
 _VRFS: Final = ("vrf", "ip vrf")
-_ACLS: Final = ("ip access-list", "ipv6 access-list", "access-list")
-_SWITCHING: Final = ("vlan", "spanning-tree", "vtp", "ip arp inspection", "ip dhcp snooping")
+_SWITCHING: Final = (
+    *("vlan", "spanning-tree", "vtp", "ip arp inspection", "ip dhcp snooping"),
+    *("dot1x", "mac address-table", "device-tracking", "bridge-domain"),
+)
+_FORWARDING: Final = ("ip nat", "ip arp", "crypto ikev2", "crypto ipsec", "cts", "mpls", "l2vpn", "system mtu")
+_DEFINITIONS: Final = (
+    *("ip access-list *", "ipv6 access-list", "access-list *", "object-group *", "policy *", "template *"),
+    *("route-map", "ip prefix-lists *", "ipv6 prefix-lists *", "ip community-list *", "ip as-path *"),
+    *("track *", "ip sla *", "key chain", "bfd-template *"),
+)
+"""Lists whose entries take effect only where something else names them."""
+_DEFINITION_PREFIXES: Final = tuple(path.removesuffix(" *") for path in _DEFINITIONS)
+_DEFINITION_COMMANDS: Final = (*_DEFINITION_PREFIXES, "policy-map", "class-map")
 _CLI_ONLY: Final = ("do", "interface range")
 _INTERFACE_COMMAND: Final = re.compile(r"int[a-z]* +([a-z-]+) *(\d\S*)")
 _GLOBAL_VRF: Final = ""
@@ -35,20 +49,19 @@ class ManagementPath:
     Attributes:
         interfaces: type and name, such as `("Vlan", "10")`.
         vrfs: the empty name stands for the global routing table.
+        references: every value that the path mentions, directly or through a definition such as an ACL or a policy.
+            Some are secrets.
     """
 
     interfaces: frozenset[tuple[str, str]]
     vrfs: frozenset[str]
     vlans: frozenset[str]
-    acls: frozenset[str]
+    references: frozenset[str] = field(repr=False)
 
 
 def build_management_filter() -> etree._Element:
-    """Return the subtree filter whose result `find_management_path` needs."""
-    native = etree.Element(f"{{{_NATIVE}}}native")
-    for name in ("interface", "line", "netconf-yang"):
-        etree.SubElement(native, f"{{{_NATIVE}}}{name}")
-    return native
+    """Return the subtree filter whose result `find_management_path` needs: a reference can lead anywhere."""
+    return etree.Element(f"{{{_NATIVE}}}native")
 
 
 def find_management_path(native: etree._Element | None, address: str) -> ManagementPath:
@@ -61,16 +74,22 @@ def find_management_path(native: etree._Element | None, address: str) -> Managem
     routed = [entry for entry in interfaces if _find_addresses(entry)]
     holders = [entry for entry in routed if _holds_address(entry, address)] or routed or interfaces
     vrfs = frozenset(map(_find_vrf, holders)) or frozenset({_GLOBAL_VRF})
-    if any(_identify(entry)[0] in ("Loopback", "Tunnel") for entry in holders):
-        holders += [entry for entry in routed if _find_vrf(entry) in vrfs]
-    vlans = frozenset(name for kind, name in map(_identify, holders) if kind == "Vlan")
+    if any(_identify(entry)[0] == "Tunnel" for entry in holders) or vrfs & _collect_texts(root, "router"):
+        # The VRF may be carried by the global table, and the settings of a routing process apply to all its VRFs.
+        vrfs |= {_GLOBAL_VRF}
+    # The route to the worker may leave through any interface of the VRF.
+    holders += [entry for entry in routed if _find_vrf(entry) in vrfs]
+    vlans = frozenset(name for kind, name in map(_identify, holders) if kind in ("Vlan", "BDI"))
     carriers = {_identify(entry) for entry in (*holders, *(port for port in interfaces if _carries(port, vlans)))}
     carriers |= {(kind, name.partition(".")[0]) for kind, name in carriers}
     carriers |= {_identify(port) for port in interfaces if ("Port-channel", _find_channel(port)) in carriers}
-    guarded = [entry for entry in interfaces if _identify(entry) in carriers]
-    guarded += [*root.iterfind("{*}line/{*}vty"), *root.iterfind("{*}netconf-yang")]
-    acls = frozenset(name for entry in guarded for acl in entry.iter(*_ACL_CONTAINERS) for name in _list_texts(acl))
-    return ManagementPath(frozenset(carriers), vrfs, vlans, acls)
+    texts = {text for entry in interfaces if _identify(entry) in carriers for text in _list_texts(entry)}
+    texts |= _collect_texts(root, *_ACCESS, "ip route", "ipv6 route")
+    if _GLOBAL_VRF in vrfs:
+        texts |= _collect_texts(root, "router", *_VRFS, *_FORWARDING)
+    if vlans:
+        texts |= _collect_texts(root, "vlan access-map", "vlan configuration-entry", "ip arp inspection")
+    return ManagementPath(frozenset(carriers), vrfs, vlans, _follow_references(root, texts))
 
 
 def is_management_change(path: str, management: ManagementPath) -> bool:
@@ -81,32 +100,55 @@ def is_management_change(path: str, management: ManagementPath) -> bool:
     if _overlaps(names, _ACCESS):
         return True
     if names[0] == "interface":
-        return not keys or any((step.name, *step.keys) in management.interfaces for step in steps)
+        may_join = "channel-group" in names and any(kind == "Port-channel" for kind, _ in management.interfaces)
+        return not keys or may_join or any((step.name, *step.keys) in management.interfaces for step in steps)
     if _overlaps(names, _ROUTES):
         is_global = not any("vrf" in name for name in names)
         return not keys or bool(keys & management.vrfs) or (is_global and _GLOBAL_VRF in management.vrfs)
     if _overlaps(names, _SWITCHING):
         is_other_vlan = names[0] == "vlan" and all(map(str.isdigit, keys)) and keys and not keys & management.vlans
         return bool(management.vlans) and not is_other_vlan
-    for prefixes, in_use in ((_VRFS, management.vrfs - {_GLOBAL_VRF}), (_ACLS, management.acls)):
+    defined = next((step.keys[0] for step in steps if step.keys), None)
+    for prefixes, in_use in ((_VRFS, management.vrfs - {_GLOBAL_VRF}), (_DEFINITION_PREFIXES, management.references)):
         if _overlaps(names, prefixes):
-            return bool(keys & in_use if keys else in_use)
-    return names[0] == "object-group" and bool(management.acls)
+            return bool(in_use) if defined is None else defined in in_use
+    return _GLOBAL_VRF in management.vrfs and _overlaps(names, _FORWARDING)
 
 
 def is_management_cli(text: str, management: ManagementPath) -> bool:
     """Return True if a CLI block has a command for the management path. Commands may be abbreviated."""
     commands = (*_ACCESS, *_ROUTES, *_CLI_ONLY, *(_SWITCHING if management.vlans else ()))
-    names = {name.lower() for name in management.vrfs | management.acls}
+    commands += _FORWARDING if _GLOBAL_VRF in management.vrfs else ()
+    names = {name.lower() for name in management.vrfs | management.references}
     for line in text.lower().splitlines():
         words = line.split()
         if words and (words[0] == "no" or _abbreviates(words, "default")):
             words = words[1:]
         if any(_abbreviates(words, command) for command in commands) or _selects_interface(words, management):
             return True
-        if names.intersection(words) and any(_abbreviates(words, command) for command in (*_VRFS, *_ACLS)):
+        if names.intersection(words) and any(_abbreviates(words, each) for each in (*_VRFS, *_DEFINITION_COMMANDS)):
             return True
     return False
+
+
+def _follow_references(root: etree._Element, texts: set[str]) -> frozenset[str]:
+    """Return the texts, and those of every definition that one of them names. An entry starts with its key."""
+    definitions: dict[str, list[etree._Element]] = {}
+    for entry in _find_all(root, _DEFINITIONS):
+        definitions.setdefault((entry.findtext("*") or "").strip(), []).append(entry)
+    found = set(texts)
+    while named := found & definitions.keys():
+        found.update(text for name in named for entry in definitions.pop(name) for text in _list_texts(entry))
+    return frozenset(found)
+
+
+def _collect_texts(root: etree._Element, *paths: str) -> set[str]:
+    return {text for element in _find_all(root, paths) for text in _list_texts(element)}
+
+
+def _find_all(root: etree._Element, paths: Iterable[str]) -> Iterator[etree._Element]:
+    for path in paths:
+        yield from root.iterfind("/".join(f"{{*}}{name}" for name in path.split()))
 
 
 def _overlaps(names: Sequence[str], prefixes: Iterable[str]) -> bool:
@@ -177,7 +219,7 @@ def _carries(port: etree._Element, vlans: frozenset[str]) -> bool:
     """Return True if a switch port may carry one of the VLANs. Only an access port in another VLAN is ruled out."""
     if not vlans or _identify(port)[0] in ("Vlan", "Loopback", "Tunnel") or _find_addresses(port):
         return False
-    if port.find(".//{*}switchport/{*}mode/{*}access") is None:
+    if port.find(".//{*}switchport/{*}mode/{*}access") is None or port.find("{*}source/{*}template") is not None:
         return True
     access = [text for element in port.iterfind(".//{*}switchport/{*}access") for text in _list_texts(element)]
     return bool(vlans.intersection(access or ["1"]))
