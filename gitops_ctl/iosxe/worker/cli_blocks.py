@@ -52,7 +52,7 @@ def mark_blocks(
 def build_cli_condition(states: Sequence[CliBlockStatus]) -> Condition:
     """Return the condition `CliSent`."""
     if lost := [state.name for state in states if state.state == "Unknown"]:
-        message = f"no reply arrived for {listed(lost)}; check the device, and edit or rename a block to send it again"
+        message = f"no known result for {listed(lost)}; check the device, and edit or rename a block to send it again"
         return Condition("CliSent", "Unknown", "CliOutcomeUnknown", message)
     if unsent := [state.name for state in states if state.state != "Sent"]:
         return Condition("CliSent", "False", "CliPending", f"not accepted by the device yet: {listed(unsent)}")

@@ -117,8 +117,14 @@ class ConfigPlanner:
         return Comparison(observation, plan, changes, cli, digest([store.uid, store.generation, plan.digest, blocks]))
 
     async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
-        """Return the plan as status shows it. `management` is needed if the comparison lacks a rollback."""
+        """Return the plan as status shows it. `management` is needed if a write would lack a rollback.
+
+        Raises:
+            InvalidSpec: status cannot hold what the plan would own.
+        """
         plan = comparison.plan
+        if plan.changes and self._store.spec.drift_policy == "revert":
+            await self._run(lambda: _encode_within_limit(plan.pending_ownership))
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
         if management is not None and await self._run(lambda: _risks_access(comparison, management)):
             consents.append("ManagementChange")

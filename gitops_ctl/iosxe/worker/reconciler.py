@@ -38,6 +38,7 @@ from gitops_ctl.iosxe.worker.model import DEVICE_RETRY_S, ConfigBlocked, Readine
 from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.secret_refs import read_secret_values
 from gitops_ctl.iosxe.worker.store import CONFIG_RESOURCE, ConfigStore
+from gitops_ctl.iosxe.worker.transaction_model import decode_attempt
 from gitops_ctl.iosxe.worker.writer import DeviceWriter, PlanOutdated, encode_filter
 
 JITTER: Final = 0.1
@@ -159,6 +160,7 @@ class _Reconcile:
             raise ConfigBlocked("WorkerReadOnly", "a write is unfinished, and the worker runs with --read-only")
         try:
             record = decode_record(attempt)
+            decode_attempt(record.transaction)
         except ValueError:
             message = "status.attempt was written by a newer version; run that version, or recreate the IOSXEConfig"
             raise ConfigBlocked("AttemptUnreadable", message) from None
@@ -178,7 +180,7 @@ class _Reconcile:
         store = self._store
         subtree, release, comparison = await self._observe(device, planner)
         management = None
-        if comparison.lacks_rollback:
+        if comparison.lacks_rollback and store.spec.drift_policy == "revert":
             native = (await device.read(build_management_filter())).native
             management = await asyncio.to_thread(find_management_path, native, device.endpoint.address)
         plan = await planner.publish(comparison, management)

@@ -61,7 +61,8 @@ class FinishedWrite:
         """The result as status names it."""
         match self.outcome.result:
             case Result.APPLIED:
-                return "Failed" if self.outcome.cli_failed else "Applied"
+                # Someone may have rescued a device that the change cut off, so its return must not pass a canary.
+                return "Failed" if self.outcome.cli_failed or self.record.reported == "Failed" else "Applied"
             case Result.REJECTED | Result.FAILED:
                 return "Failed"
             case Result.ROLLED_BACK:

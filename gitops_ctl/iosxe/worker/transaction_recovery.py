@@ -49,7 +49,8 @@ async def _resume_save(state: TransactionState, editor: NetconfEditor) -> Outcom
         state.update(cause=Reason.CLI_UNKNOWN, detail=detail)
     running = await state.read(editor)
     if state.is_old(running) and not await state.is_new(running):
-        state.update(cause=Reason.INTERRUPTED, detail="the change was lost before it was saved")
+        if state.attempt.cause is None:
+            state.update(cause=Reason.INTERRUPTED, detail="the change was lost before it was saved")
         return report_restored(state)
     return await save_and_report(state, editor, running)
 
@@ -170,10 +171,15 @@ def _report_unreadable(state: TransactionState, error: GitopsError, *, is_connec
     if is_connected:
         return _wait(state, Reason.READ_FAILED, error.message)
     message = f"no new session could be opened after the change: {error.message}"
-    if attempt.step is Step.COMMITTING and attempt.mode.has_rollback_timer:
-        state.update(
-            step=Step.ROLLING_BACK, cause=Reason.MANAGEMENT_LOST, detail=message, deadline=state.compute_deadline()
-        )
+    if attempt.step is Step.COMMITTING:
+        # If the device comes back without the change, after a reload for example, it must not be sent again.
+        state.update(cause=Reason.MANAGEMENT_LOST, detail=message)
+        if attempt.mode.has_rollback_timer:
+            state.update(step=Step.ROLLING_BACK, deadline=state.compute_deadline())
+    elif attempt.step is Step.SENDING_CLI and attempt.cli_sent and not attempt.cli_current:
+        # The device may come back through a reload, which drops the blocks unnoticed.
+        last, earlier = attempt.cli_sent[-1], attempt.cli_sent[:-1]
+        state.update(cli_sent=earlier, cli_current=last, cause=Reason.CLI_UNKNOWN, detail=message)
     is_timer_running = attempt.mode.has_rollback_timer and state.attempt.step in (Step.CONFIRMING, Step.ROLLING_BACK)
     if is_timer_running and state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, Reason.MANAGEMENT_LOST, message)

@@ -1,5 +1,6 @@
 """Steps that the first run of a transaction and its recovery have in common."""
 
+import asyncio
 from contextlib import suppress
 from typing import Final
 
@@ -32,7 +33,8 @@ def is_lock_conflict(refusal: NetconfRefused) -> bool:
 async def list_uncommitted(state: TransactionState, editor: NetconfEditor) -> list[str]:
     """Return the paths at which the candidate differs from running, also outside the filter."""
     everything = etree.Element(state.context.filter.tag)
-    return list_differences(await editor.read("running", everything), await editor.read("candidate", everything))
+    running, candidate = await editor.read("running", everything), await editor.read("candidate", everything)
+    return await asyncio.to_thread(list_differences, running, candidate)
 
 
 async def cancel_commit(state: TransactionState, editor: NetconfEditor) -> None:

@@ -149,3 +149,16 @@ def test_a_device_that_stays_away_after_a_commit_fails_frees_the_lease_and_is_se
         assert ([entry["result"] for entry in status["history"]], rig.read_vlans()) == (["RolledBack"], {})
 
     run_with_worker(tmp_path, story)
+
+
+def test_a_step_that_only_a_newer_version_knows_is_reported_and_left_alone(tmp_path):
+    async def story(rig):
+        kill_at(rig, "after commit")
+        await rig.declare(build_vlans(10))
+        await rig.clock.sleep(2)
+        attempt = (await rig.read_status())["attempt"].replace("Committing", "Staging")
+        rig.patch_now({"status": {"attempt": attempt}})
+        await rig.restart()
+        assert (await rig.wait_for_reason("AttemptUnreadable"))["attempt"] == attempt
+
+    run_with_worker(tmp_path, story)

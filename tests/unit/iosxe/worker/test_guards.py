@@ -5,9 +5,18 @@ import pytest
 from gitops_ctl.device.worker.maintenance import ask
 from gitops_ctl.fleet.leaf import leaf_of
 from gitops_ctl.local.simulators.iosxe.switch import CANDIDATE_WITHOUT_TIMER, WRITABLE_RUNNING, Fault
-from tests.support.config_worker import LEASE, build_vlans, run_with_worker
+from tests.support.config_worker import DEVICE, LEASE, build_vlans, run_with_worker
+from tests.support.device_world import DEVICES
 
 OPT_IN = {"allowUnconfirmedWrites": True}
+OBJECT = {"namespace": "campus", "name": "upgrade", "uid": "upgrade-uid"}
+SESSION = {
+    "sessionToken": "0" * 32,
+    "lease": {**OBJECT, "holder": "software-upgrade/upgrade-uid"},
+    "operation": OBJECT,
+    **{"deviceUID": "device-uid", "nodeName": DEVICE, "nodeUID": "node-uid", "controlRevision": 1},
+    **dict.fromkeys(("requestedAt", "acknowledgedAt"), "2026-02-01T00:00:00Z"),
+}
 
 
 def change_management_port(**leaves):
@@ -110,5 +119,74 @@ def test_two_objects_of_one_device_take_turns(tmp_path):
             status = await rig.wait_for_reason("InSync", name=name)
             assert status["outcome"]["result"] == "Applied"
         assert await rig.list_event_reasons() == ["Applied", "Applied"]
+
+    run_with_worker(tmp_path, story)
+
+
+@pytest.mark.parametrize("away_s", [60, 900], ids=["soon", "late"])
+def test_a_change_that_cut_the_session_without_a_timer_is_not_sent_again_after_a_reload(tmp_path, away_s):
+    async def story(rig):
+        rig.switch.inject(Fault("drop-after", on="edit-config"))
+        rig.on_point = lambda point: setattr(rig, "is_away", True) if point == "after edit-config" else None
+        rig.set_vlan(10, "saved")
+        await rig.declare(build_vlans(10), grant=OPT_IN)
+        await rig.clock.sleep(away_s)
+        rig.set_vlan(10, "saved")
+        rig.is_away = False
+        await rig.clock.sleep(900)
+        status = await rig.read_status()
+        assert (status["outcome"]["result"], status["outcome"]["reason"]) == ("RolledBack", "ManagementPathLost")
+        assert rig.switch.requests.count("edit-config") == 1
+
+    run_with_worker(tmp_path, story, capabilities=WRITABLE_RUNNING)
+
+
+@pytest.mark.parametrize("request_name", ["edit-config", "config-ios-cli-rpc"])
+def test_a_write_that_cut_the_device_off_stays_failed_when_someone_brings_the_device_back(tmp_path, request_name):
+    async def story(rig):
+        def cut_off(point):
+            if point == f"after {request_name}":
+                rig.is_away = True
+
+        rig.on_point = cut_off
+        if request_name == "edit-config":
+            rig.switch.inject(Fault("drop-after", on=request_name))
+        blocks = [{"name": "alias", "content": "alias exec c show clock"}] if "cli" in request_name else []
+        await rig.declare(build_vlans(10), cli=blocks, grant=OPT_IN)
+        await rig.wait_for(lambda status: status["phase"] == "Failed", within_s=400)
+        rig.is_away = False
+        status = await rig.wait_for(lambda status: "attempt" not in status, within_s=300)
+        assert (status["outcome"]["result"], status["phase"]) == ("Failed", "Failed"), "Applied would pass the canary"
+        await rig.request()
+        assert (await rig.wait_for_reason("InSync"))["outcome"]["result"] == "Unchanged"
+
+    run_with_worker(tmp_path, story, capabilities=WRITABLE_RUNNING)
+
+
+def test_an_open_upgrade_session_keeps_the_worker_away_from_the_device(tmp_path):
+    async def story(rig):
+        async def set_phase(phase):
+            body = {"status": {"maintenanceSession": {**SESSION, "phase": phase}}}
+            await rig.admin.patch_merge(f"{DEVICES}/{DEVICE}", body, subresource="status")
+
+        await set_phase("Active")
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("UpgradeInProgress")
+        assert (status["outcome"]["result"], "get-config" in rig.switch.requests) == ("Blocked", False)
+        await set_phase("Settled")
+        await rig.wait_for_reason("InSync")
+
+    run_with_worker(tmp_path, story)
+
+
+def test_too_much_to_own_fails_for_good_before_the_device_is_locked(tmp_path, monkeypatch):
+    monkeypatch.setattr("gitops_ctl.iosxe.worker.planner.MAX_OWNERSHIP_LENGTH", 10)
+
+    async def story(rig):
+        await rig.declare(build_vlans(10, 20))
+        first = await rig.wait_for_reason("ConfigurationInvalid")
+        await rig.clock.sleep(900)
+        assert (await rig.read_status())["outcome"] == first["outcome"], "a cleared failure would release the fleet"
+        assert (first["outcome"]["result"], "lock" in rig.switch.requests) == ("Failed", False)
 
     run_with_worker(tmp_path, story)

@@ -4,6 +4,8 @@ import stat
 
 import pytest
 
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.device.worker.secretreader import SecretReader
 from gitops_ctl.iosxe.worker.mask_key import KEY_FILE
 from gitops_ctl.local.simulators.iosxe.switch import Fault
 from gitops_ctl.nac.model import SECRET_PLACEHOLDER
@@ -116,5 +118,42 @@ def test_a_cli_block_for_the_management_path_needs_a_consent_even_with_a_confirm
         await rig.declare({}, cli=[{"name": "port", "content": "int gi0/0\n shutdown"}], grant=OPT_IN)
         status = await rig.wait_for_reason("ConsentRequired")
         assert (status["plan"]["consentsNeeded"], rig.switch.cli_blocks) == (["ManagementChange"], [])
+
+    run_with_worker(tmp_path, story)
+
+
+def test_a_secret_that_may_not_be_read_yet_is_waited_for(tmp_path, monkeypatch):
+    read, forbidden = SecretReader.read, {"passwords"}
+
+    async def read_unless_forbidden(self, name):
+        if name in forbidden:
+            raise Forbidden("no access")
+        return await read(self, name)
+
+    monkeypatch.setattr(SecretReader, "read", read_unless_forbidden)
+
+    async def story(rig):
+        await rig.store_secret(backup="tulip-one")
+        await rig.declare(USER, secretRefs=REFS)
+        assert (await rig.wait_for_reason("SecretForbidden"))["outcome"]["result"] == "Blocked"
+        forbidden.clear()
+        await rig.wait_for_reason("InSync")
+        assert await rig.list_event_reasons() == ["Applied"]
+
+    run_with_worker(tmp_path, story)
+
+
+@pytest.mark.parametrize(("vlan", "result"), [("users-10", "Failed"), ("saved", "RolledBack")], ids=["cli", "both"])
+def test_a_cli_block_that_cuts_the_device_off_does_not_count_as_sent_after_a_quick_reload(tmp_path, vlan, result):
+    async def story(rig):
+        rig.set_vlan(10, vlan)
+        rig.on_point = lambda point: setattr(rig, "is_away", True) if point == "after config-ios-cli-rpc" else None
+        await rig.declare(build_vlans(10), cli=BLOCKS[:1], grant=OPT_IN)
+        await rig.clock.sleep(60)
+        rig.set_vlan(10, vlan)
+        rig.is_away = False
+        await rig.clock.sleep(600)
+        status = await rig.read_status()
+        assert (status["outcome"]["result"], list_states(status)) == (result, ["Unknown"])
 
     run_with_worker(tmp_path, story)
