@@ -104,9 +104,16 @@ def _say_unless_ready(tree: JsonObject, named: Named) -> None:
         say(f"note: {named} is not Ready: {text_at(ready, 'reason')}; `gitops-ctl status` says more", err=True)
 
 
+def _is_writing(config: JsonObject) -> bool:
+    """The worker answers a request with its comparison, before the write that follows from it."""
+    phase, reason = text_at(config, "status", "phase"), text_at(ready_of(config), "reason")
+    return phase in ("Applying", "Verifying") or reason == "Progressing"
+
+
 async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> None:
     token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
+    answer = None
     async with connected(target) as client, naming_the_others(client, named):
         await client.patch_merge(named.path, body, manager=_MANAGER)
         say(f"{named} requested")
@@ -114,12 +121,14 @@ async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock
         while limit_s and clock.boot_s() < deadline_s:
             tree = await client.get(named.path)
             status = object_at(tree, "status")
-            if text_at(status, "lastHandledReconcileAt") == token:
-                say(f"{named} answered")
-                _say_unless_ready(tree, named)
-                return
+            answer = tree if text_at(status, "lastHandledReconcileAt") == token else None
+            if answer is not None and not (named.kind is IOSXE_CONFIG and _is_writing(answer)):
+                break
             await clock.sleep(_POLL_S)
-    if limit_s:
+    if answer is not None:
+        say(f"{named} answered")
+        _say_unless_ready(answer, named)
+    elif limit_s:
         raise TransientError(
             f"no answer within {limit_s:g} s",
             code=ErrorCode.UNAVAILABLE,

@@ -1,6 +1,8 @@
 """IOSXEConfigs in `consent`, `status` and `explain`, their health in a Sync, and a manager without their CRD."""
 
 import json
+import re
+from contextlib import nullcontext
 from pathlib import Path
 
 import pytest
@@ -9,15 +11,18 @@ import yaml
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.api.crd import crd_of
 from gitops_ctl.api.kinds import ALL_KINDS, definition_name
+from gitops_ctl.cli import control
 from gitops_ctl.cli.definitions import require_definition, require_definitions
 from gitops_ctl.cli.iosxe import wiring  # noqa: F401  registers the health rule
 from gitops_ctl.cli.iosxe.status import explain_config, format_config_details, format_config_facts, summarise_config
+from gitops_ctl.cli.kinds import IOSXE_CONFIG, parse_named
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound
 from gitops_ctl.sync.health import health_of
 from gitops_ctl.sync.model import HealthStatus
 from tests.support.iosxe_configs import DIGEST, MOMENT, a_config, a_plan
+from tests.support.simulation_loop import LoopClock, run_virtually
 
 
 def live(policy="revert", grant=None, ready=None, *, is_reconciling=False, **status):
@@ -99,3 +104,26 @@ async def test_the_manager_starts_without_the_crd_and_only_its_controller_needs_
     with pytest.raises(BlockedError) as caught:
         await require_definition(EarlierInstallation(), IOSXEConfig)
     assert caught.value.code is ErrorCode.CRD_OUTDATED
+
+
+@pytest.mark.parametrize(("limit_s", "note"), [(30, ""), (0.3, "Editing")], ids=["finished", "still-writing"])
+def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsys, limit_s, note):
+    steps = [("Drifted", "Progressing"), ("Applying", "Editing"), ("Verifying", "Verifying"), ("InSync", "InSync")]
+
+    class Worker:
+        async def patch_merge(self, path, body, manager):
+            (self.token,) = body["metadata"]["annotations"].values()
+
+        async def get(self, path):
+            phase, reason = steps.pop(0)
+            return live(ready=(str(phase == "InSync"), reason), phase=phase, lastHandledReconcileAt=self.token)
+
+    async def request():
+        named = parse_named("iosxeconfig/access-1", namespace="campus", kinds=(IOSXE_CONFIG,))
+        await control._request(None, named=named, limit_s=limit_s, clock=LoopClock())
+
+    monkeypatch.setattr(control, "connected", lambda _target: nullcontext(Worker()))
+    run_virtually(request())
+    output = capsys.readouterr()
+    assert "answered" in output.out
+    assert re.findall(r"not Ready: (\w+)", output.err) == note.split()
