@@ -251,14 +251,24 @@ def read_serial(trees: Trees) -> Seen[str]:
     return Seen(_serial(reader, trees), tuple(reader.gaps))
 
 
-def _serial(reader: Reader, trees: Trees) -> str:
-    hardware = reader.required(trees, "device-hardware-oper", "device-hardware-data")
+def read_member_serials(trees: Trees) -> set[str]:
+    """Return the serial number of each chassis: several for a stack, none if the device shows no inventory."""
+    reader = Reader()
+    return _list_serials(reader, reader.required(trees, "device-hardware-oper", "device-hardware-data")) - {""}
+
+
+def _list_serials(reader: Reader, hardware: etree._Element | None) -> set[str]:
     inventory = [item for part in entries(hardware, "device-hardware") for item in entries(part, "device-inventory")]
-    serials = {
+    return {
         reader.text(item, "serial-number", of="the chassis")
         for item in inventory
         if optional(item, "hw-type") == "hw-type-chassis"
     }
+
+
+def _serial(reader: Reader, trees: Trees) -> str:
+    hardware = reader.required(trees, "device-hardware-oper", "device-hardware-data")
+    serials = _list_serials(reader, hardware)
     if hardware is not None and len(serials) != 1:
         reader.gap(f"the inventory has {len(serials)} chassis")
     return serials.pop() if len(serials) == 1 else ""

@@ -18,6 +18,7 @@ from gitops_ctl.device.operationalxml import (
     Trees,
     read_apps,
     read_install,
+    read_member_serials,
     read_platform,
     read_serial,
     read_surroundings,
@@ -87,6 +88,12 @@ async def serial(session: NetconfSession) -> Seen[str]:
     """Serial number of the chassis."""
     trees, refused = await _trees(session.get(*_filters("device-hardware-oper")))
     return _with(read_serial(trees), refused)
+
+
+async def list_member_serials(session: NetconfSession) -> set[str]:
+    """Return the serial number of each chassis, or none if the device has no hardware inventory."""
+    trees, _ = await _trees(session.get(*_filters("device-hardware-oper")))
+    return read_member_serials(trees)
 
 
 async def apps(session: NetconfSession) -> Seen[Apps]:

@@ -110,7 +110,10 @@ async def hold_for_write(equipment: Equipment, place: Place, *, uid: str, durati
     """
     lease = await _lease_of(equipment, place)
     if lease is None:
-        raise LeaseUnavailable("the manager has not created the device's mutation Lease yet")
+        raise LeaseUnavailable(
+            "the manager has not created the device's mutation Lease yet; "
+            "if this lasts, the conditions of the CiscoDevice name the cause, such as a missing label"
+        )
     own, holder = f"{names.HOLDER_WRITE}{uid}", text_at(lease, "spec", "holderIdentity")
     if holder not in ("", own) and not await _is_forgotten(equipment, lease, holder):
         raise LeaseUnavailable(f"the device's mutation Lease is held by {holder}")

@@ -60,6 +60,8 @@ def decide(inputs: DecisionInputs) -> Decision:
     plan = inputs.plan
     if inputs.spec.drift_policy == "report":
         message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
+        if _lacks_rollback(plan, inputs.mode):
+            message += ". Writing it has no automatic rollback and needs spec.allowUnconfirmedWrites on the CiscoDevice"
         drifted = Readiness("Drifted", "DriftDetected", message, "Ready")
         return Decision(Action.NONE, drifted if plan.counts.total else IN_SYNC, "Drift")
     if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_requested:

@@ -6,10 +6,11 @@ from dataclasses import dataclass
 
 from lxml import etree
 
+from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device import reads
-from gitops_ctl.device.chassis import require_chassis
+from gitops_ctl.device.chassis import OtherChassis
 from gitops_ctl.device.netconf import Endpoint
 from gitops_ctl.device.worker.place import Place
 from gitops_ctl.fleet.identity import canonical_identity
@@ -34,11 +35,20 @@ class DeviceAccess:
             return await read_running(self.deps.netconf, self.endpoint, subtree)
 
     async def verify_chassis(self) -> None:
-        """Raise ConfigBlocked unless the chassis at the address is the declared one."""
+        """Raise ConfigBlocked if the device shows chassis serial numbers and the declared one is not among them.
+
+        A stack shows one per member. A device without a hardware inventory is identified by its pinned host key alone.
+        """
+        if not self.physical_identity:
+            message = f"set spec.physicalIdentity of CiscoDevice {self.endpoint.name} to the chassis serial number"
+            raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
             async with self.deps.netconf.session(self.endpoint) as session:
-                serial = await reads.serial(session)
-            require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
+                serials = await reads.list_member_serials(session)
+            expected = canonical_identity(self.physical_identity)
+            if serials and expected not in map(canonical_identity, serials):
+                message = f"the device has chassis {listed(sorted(serials))}, but {self.physical_identity} is declared"
+                raise OtherChassis(message, subject=self.endpoint.name)
 
     @asynccontextmanager
     async def _report_errors(self) -> AsyncIterator[None]:

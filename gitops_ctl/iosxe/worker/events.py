@@ -30,7 +30,7 @@ def list_events(old: IOSXEConfigStatus, new: IOSXEConfigStatus) -> Iterator[Conf
         return
     if new.phase == "Drifted" and new.drift is not None and new.drift.total and _has_new_drift(old, new):
         places = [entry.pointer or entry.path for entry in new.drift.entries]
-        yield ConfigEvent("Warning", "DriftDetected", f"{new.drift.total} changed on the device: {listed(places)}")
+        yield ConfigEvent("Warning", "DriftDetected", f"{new.drift.total} different from Git: {listed(places)}")
     ready, before = _find_ready(new), _find_ready(old)
     if ready is None or (before is not None and before.reason == ready.reason):
         return

@@ -18,7 +18,7 @@ from gitops_ctl.device.worker.maintenance import LeaseUnavailable, hold_for_writ
 from gitops_ctl.iosxe.worker.cli_blocks import mark_blocks
 from gitops_ctl.iosxe.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess
-from gitops_ctl.iosxe.worker.model import ConfigBlocked, Readiness, WriteRecord, encode_record
+from gitops_ctl.iosxe.worker.model import CLUSTER_RETRY_S, ConfigBlocked, Readiness, WriteRecord, encode_record
 from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.refusal import locate_refusal
 from gitops_ctl.iosxe.worker.status import FinishedWrite, record_write
@@ -148,7 +148,9 @@ class DeviceWriter:
         try:
             await hold_for_write(self._equipment, self._device.place, uid=self._store.uid, duration_s=duration_s)
         except LeaseUnavailable as error:
-            raise ConfigBlocked("LeaseUnavailable", error.message, phase="LeaseBlocked") from None
+            raise ConfigBlocked(
+                "LeaseUnavailable", error.message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
+            ) from None
         self._renew_at_s = now_s + _RENEW_S
 
     async def _release_lease(self) -> None:

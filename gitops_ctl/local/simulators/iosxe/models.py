@@ -154,7 +154,8 @@ def _hardware(device: dict[str, Any], now: float) -> etree._Element:
     tree = _Tree("device-hardware-oper", "device-hardware-data")
     hardware = tree.below(tree.root, "device-hardware")
     tree.leaves(tree.below(hardware, "device-system-data"), current_time=_moment(device, now))
-    for kind, serial in (("chassis", device["serial"]), ("flash", "FLASH-0001")):
+    members = [("chassis", serial) for serial in (*device.get("stackSerials", ()), device["serial"])]
+    for kind, serial in (*members, ("flash", "FLASH-0001")):
         item = tree.below(hardware, "device-inventory")
         tree.leaves(
             item, hw_type=f"hw-type-{kind}", hw_dev_index=0, part_number=device["platform"], serial_number=serial

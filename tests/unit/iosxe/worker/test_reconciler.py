@@ -1,5 +1,7 @@
 """Policies, grants, drift and ownership, against a simulated switch."""
 
+import pytest
+
 from gitops_ctl.iosxe.worker.status import FREE_REPAIRS
 from gitops_ctl.local.simulators.iosxe.state import new_device
 from gitops_ctl.local.simulators.iosxe.switch import Fault
@@ -241,6 +243,17 @@ def test_another_chassis_at_the_address_is_not_written_to(tmp_path):
         await rig.declare(build_vlans(10))
         status = await rig.wait_for_reason("PhysicalIdentityMismatch")
         assert (status["outcome"]["result"], rig.count_writes()) == ("Blocked", 0)
+
+    run_with_worker(tmp_path, story)
+
+
+@pytest.mark.parametrize("inventory", [{"stackSerials": ["FOC-0"]}, {"serial": ""}], ids=["stack", "no serial number"])
+def test_a_stack_and_a_device_without_serial_number_are_written_to(tmp_path, inventory):
+    async def story(rig):
+        rig.switch.operational |= inventory
+        await rig.declare(build_vlans(10))
+        status = await rig.wait_for_reason("InSync")
+        assert status["outcome"]["result"] == "Applied"
 
     run_with_worker(tmp_path, story)
 
