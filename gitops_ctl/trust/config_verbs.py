@@ -17,6 +17,9 @@ from gitops_ctl.trust.verbs import SPEC, Fields, register_verbs, same, value_at
 
 IOSXE_CONFIG: Final = GroupKind(CONFIG_GROUP, "IOSXEConfig")
 
+FOLDER_BOUND_VERBS: Final = frozenset({"enforce", "cli", "secret"})
+"""Needed again after a move to another folder, where another Sync may apply the document to another device of that name."""
+
 _CONSENTS: Final = (
     ("mass-removal", pointer_of(("metadata", "annotations", ANNOTATION_ALLOW_MASS_REMOVAL))),
     ("management-change", pointer_of(("metadata", "annotations", ANNOTATION_ALLOW_MANAGEMENT_CHANGE))),
@@ -32,12 +35,11 @@ def find_config_verbs(old: JsonObject | None, new: JsonObject | None) -> Fields:
     """Return the verbs beyond `edit` that a change of an IOSXEConfig needs, with the fields that need them."""
     if new is None:
         return {}
+    if not same(value_at(old, _DEVICE_REF), value_at(new, _DEVICE_REF)):
+        old = None  # what was permitted for one device is not permitted for another
     verbs: dict[str, tuple[str, ...]] = {}
-    if value_at(new, _DRIFT_POLICY) == "revert":
-        if value_at(old, _DRIFT_POLICY) != "revert":
-            verbs["enforce"] = (_DRIFT_POLICY,)
-        elif not same(value_at(old, _DEVICE_REF), value_at(new, _DEVICE_REF)):
-            verbs["enforce"] = (_DEVICE_REF,)
+    if value_at(new, _DRIFT_POLICY) == "revert" and value_at(old, _DRIFT_POLICY) != "revert":
+        verbs["enforce"] = (_DRIFT_POLICY,)
     if _adds_items(old, new, _CLI, identify=canonical_json):
         verbs["cli"] = (_CLI,)
     if _adds_items(old, new, _SECRET_REFS, identify=_identify_secret_ref):

@@ -8,6 +8,7 @@ from collections.abc import Mapping
 from typing import TypeAlias
 
 from gitops_ctl.documents.loader import Document
+from gitops_ctl.trust.config_verbs import FOLDER_BOUND_VERBS
 from gitops_ctl.trust.rulebook import PolicyRule, TrustPolicy
 from gitops_ctl.trust.verbs import verbs_between
 
@@ -33,6 +34,8 @@ def moves(old: Firsts, new: Firsts, *, policy: TrustPolicy | None) -> dict[str, 
 def _asks_the_same(policy: TrustPolicy, paths: tuple[str, str], *, old: Document, new: Document) -> bool:
     # What the old version holds counts too: a field could be taken away where that is easy.
     verbs = {*verbs_between(old.tree, None), *verbs_between(None, old.tree), *verbs_between(None, new.tree)} - {"edit"}
+    if verbs & FOLDER_BOUND_VERBS and len({path.rpartition("/")[0] for path in paths}) > 1:
+        return False
     kind = new.gvk.group_kind
     return all(
         len({_terms(policy.rule_for(path=path, verb=verb, kind=kind), verb) for path in paths}) == 1 for verb in verbs

@@ -40,7 +40,12 @@ CASES = {
     "pause to revert": (config(driftPolicy="pause"), REVERT, {"enforce"}),
     "revert to report": (REVERT, config(driftPolicy="report"), {"edit"}),
     "a change under revert": (REVERT, config(vlan=20, driftPolicy="revert"), {"edit"}),
-    "revert on another device": (REVERT, config(driftPolicy="revert", deviceRef={"name": "two"}), {"enforce"}),
+    "revert on another device": (REVERT, config(driftPolicy="revert", deviceRef={"name": "two"}), {"edit", "enforce"}),
+    "CLI and Secrets for another device": (
+        config(cli=[BLOCK], secretRefs=[SECRET]),
+        config(cli=[BLOCK], secretRefs=[SECRET], deviceRef={"name": "two"}),
+        {"edit", "cli", "secret"},
+    ),
     "a deletion": (REVERT, None, {"delete"}),
     "a new CLI block": (config(), config(cli=[BLOCK]), {"cli"}),
     "a changed CLI block": (config(cli=[BLOCK]), config(cli=[{**BLOCK, "content": "reload"}]), {"cli"}),
@@ -91,6 +96,24 @@ def test_a_policy_that_does_not_name_a_verb_gives_it_to_nobody(tmp_path, team, c
     assert story.judge().verdict == "Accepted"
     story.repo.commit(files(changed), signer=team["bob"])
     assert story.judge().refused.verb == verb
+
+
+@pytest.mark.parametrize(
+    ("tree", "target", "refused"),
+    [
+        (REVERT, "clusters/lab/renamed.yaml", None),
+        (config(), "clusters/production/one.yaml", None),
+        (REVERT, "clusters/production/one.yaml", "enforce"),
+        (config(cli=[BLOCK]), "clusters/production/one.yaml", "cli"),
+        (config(secretRefs=[SECRET]), "clusters/production/one.yaml", "secret"),
+    ],
+)
+def test_a_move_to_the_folder_of_another_sync_needs_the_verbs_again(tmp_path, team, tree, target, refused):
+    origin, text = "clusters/lab/one.yaml", json.dumps(tree)
+    story = Story.begin(tmp_path / "repo", team.policy(ROLES, rules=RULES), files={origin: text})
+    story.repo.commit({target: text}, delete=[origin], signer=team["ann"])
+    found = story.judge().refused
+    assert (found and found.verb) == refused
 
 
 def test_a_spec_is_introduced_by_the_last_commit_that_changed_it(tmp_path, team):
