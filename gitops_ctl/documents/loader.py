@@ -162,7 +162,7 @@ class Loaded:
 def load(data: bytes, *, file: str, blob: str = "", limits: LoadLimits | None = None) -> Loaded:
     """Read one file; never raises."""
     limits = limits or LoadLimits()
-    if not data.startswith(_LFS) and is_data_file(file, data):
+    if not data.startswith(_LFS) and is_data_file(file, data) and not _BLANK.match(data):
         return Loaded((), (), is_data=True)
     if is_terraform_file(file, data):
         return Loaded((), ())

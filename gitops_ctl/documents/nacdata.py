@@ -12,7 +12,9 @@ from gitops_ctl.documents.problem import Problem
 
 _DATA_SUFFIXES: Final = (".nac.yaml", ".nac.yml")
 _TERRAFORM_SUFFIXES: Final = (".tf.json", ".tfvars.json")
-_MANIFEST: Final = re.compile(rb"""(?:^|[{,])[ \t-]*["']?apiVersion["']?[ \t]*:|^["']?kind["']?[ \t]*:""", re.MULTILINE)
+_MANIFEST: Final = re.compile(
+    rb"""(?:(?:^|\r)[^#\r\n]*|[{,][ \t-]*["']?)apiVersion["']?\s*:|(?:^|\r)["']?kind["']?[ \t]*:""", re.MULTILINE
+)
 _PRODUCT: Final = re.compile(
     rb"""^(?:["']?defaults["']?[ \t]*:(?:\s|\#[^\n]*\n)*+)?(?:\{\s*)?["']?iosxe["']?[ \t]*:""", re.MULTILINE
 )
@@ -50,5 +52,7 @@ def drop_template_problems(
 
 
 def _is_manifest(content: bytes) -> bool:
+    if b"\0" in content:
+        return True  # UTF-16 or UTF-32: nobody can tell, and the loader names the encoding
     has_word = b"apiVersion" in content or b"kind" in content
     return has_word and _MANIFEST.search(content.removeprefix(_BOM)) is not None

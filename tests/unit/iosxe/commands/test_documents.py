@@ -97,6 +97,25 @@ def test_a_broken_manifest_never_passes_for_raw_data(resolved, file):
     assert not load_as_sync(resolved.root).complete
 
 
+@pytest.mark.parametrize(
+    "content",
+    [
+        ("# a comment\n" + config_map("a")).replace("\n", "\r").encode(),
+        config_map("a").encode("utf-16"),
+        b"!!str apiVersion: v1\n? kind\n: ConfigMap\nmetadata: {name: a}\n",
+    ],
+    ids=["CR", "UTF-16", "explicit keys"],
+)
+def test_a_manifest_in_another_spelling_is_read_the_same_under_the_name_of_raw_data(content):
+    plain, named = (load(content, file=file) for file in ("a.yaml", "a.nac.yaml"))
+    assert named.documents or named.problems
+    assert (len(named.documents), len(named.problems)) == (len(plain.documents), len(plain.problems))
+
+
+def test_a_data_file_without_content_is_no_project():
+    assert load(b"---\n# nothing yet\n", file="a.nac.yaml") == load(b"", file="a.yaml")
+
+
 def test_a_secret_that_yaml_reads_as_a_tag_is_not_quoted():
     text = format_yaml(build_config({"aaa": {"radius": {"servers": [{"name": "a", "key": "VALUE"}]}}}))
     (problem,) = load(text.replace("VALUE", "!tr0ub4dor x").encode(), file="a.yaml").problems
