@@ -4,13 +4,13 @@ from dataclasses import dataclass, field
 from typing import Final, TypeVar
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, Outcome, PublishedPlan
 from gitops_ctl.api.model import Model, parse
 from gitops_ctl.api.names import CONFIG_GROUP, VERSION
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
-from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, text_at
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, int_at, object_at, objects_at, text_at
 from gitops_ctl.fleet.trees import moment_at
 from gitops_ctl.iosxe.model import ConfigState, GrantReason
 from gitops_ctl.kube.mapper import Resource
@@ -42,7 +42,6 @@ def trim_config(tree: JsonObject, previous: CachedConfig | None = None) -> Cache
     key, status = NamespacedName.of(tree), object_at(tree, "status")
     uid, generation = text_at(tree, "metadata", "uid"), int_at(tree, "metadata", "generation")
     plan = _parse_or_none(PublishedPlan, object_at(status, "plan"))
-    outcome = _parse_or_none(Outcome, object_at(status, "outcome"))
     state = ConfigState(
         key=key,
         generation=generation,
@@ -51,14 +50,31 @@ def trim_config(tree: JsonObject, previous: CachedConfig | None = None) -> Cache
         drift_policy=text_at(tree, "spec", "driftPolicy"),
         keys=frozenset(object_at(tree, "spec", "source", "inline")),
         plan=plan if plan is not None and plan.generation == generation else None,
-        outcome=outcome if outcome is not None and outcome.generation == generation else None,
+        outcome=_read_outcome(status, generation),
         grant=_parse_or_none(Grant, object_at(status, "grant")),
+        failed_write=_read_failed_write(status),
         is_writing=bool(text_at(status, "attempt")),
         is_checked_since_grant=_is_checked_since_grant(status),
     )
     is_same_spec = previous is not None and (previous.marked.uid, previous.state.generation) == (uid, generation)
     spec_digest = previous.spec_digest if previous is not None and is_same_spec else digest_spec(tree)
     return CachedConfig(state, Marked(uid, owner_of(tree)), spec_digest, text_at(status, "phase", default="Pending"))
+
+
+def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
+    outcome = _parse_or_none(Outcome, object_at(status, "outcome"))
+    if outcome is None or outcome.generation != generation:
+        return None
+    writes = (write for write in objects_at(status, "history") if int_at(write, "generation") == generation)
+    triggers = {text_at(write, "trigger", default="Change") for write in writes}
+    # A repair on a device that already had the change says nothing about that change, so it passes no canary.
+    is_repair = outcome.result == "Applied" and bool(triggers) and "Change" not in triggers
+    return outcome.model_copy(update={"result": "Unchanged"}) if is_repair else outcome
+
+
+def _read_failed_write(status: JsonObject) -> ApplyRecord | None:
+    last = next(iter(objects_at(status, "history")), EMPTY)
+    return _parse_or_none(ApplyRecord, last) if text_at(last, "result") in ("Failed", "RolledBack") else None
 
 
 def _is_checked_since_grant(status: JsonObject) -> bool:

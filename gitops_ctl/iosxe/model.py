@@ -5,7 +5,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, GrantedConsent, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
 
 
@@ -60,6 +60,7 @@ class ConfigState:
         created: creation timestamp; the older of two objects wins a conflict.
         keys: top-level keys of the configuration.
         plan, outcome: None unless they are about the current generation.
+        failed_write: the last write, of whichever generation, if it failed or rolled back.
         is_writing: the worker has recorded an attempt, of whichever generation.
         is_checked_since_grant: the worker has read the device since the grant last changed state.
     """
@@ -73,6 +74,7 @@ class ConfigState:
     plan: PublishedPlan | None = None
     outcome: Outcome | None = None
     grant: Grant | None = None
+    failed_write: ApplyRecord | None = None
     is_writing: bool = False
     is_checked_since_grant: bool = False
 

@@ -6,10 +6,13 @@ from contextlib import asynccontextmanager
 
 import pytest
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, POLICY_PATH
 from gitops_ctl.cli.manager import make_rooms, run_rooms
+from gitops_ctl.cli.measure import measure_configs
+from gitops_ctl.cli.report import page_of, state_of
 from gitops_ctl.fleet.identity import mutation_lease_name
 from gitops_ctl.kube.events import EventRecorder
+from gitops_ctl.telemetry.metrics import Metrics
 from gitops_ctl.topology.options import Options
 from tests.support.admission_proof import proven
 from tests.support.cli import run_cli
@@ -132,7 +135,10 @@ async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_re
         await site.until_grant(c, state="Waiting", reason="BudgetExhausted")
         await site.report(b, outcome=an_outcome("RolledBack"))
         await site.until_grant(c, state="Halted", reason="CommitFailed")
-        assert site.world.rooms.configs.count_grants()["Completed"] == 1
+        metrics = Metrics()
+        measure_configs(metrics, site.world.rooms.configs)
+        assert b'gitops_ctl_iosxe_config_grants{reason="Completed"} 1.0' in metrics.render()
+        assert b'gitops_ctl_iosxe_configs{phase="Pending"} 3.0' in metrics.render()
 
         async def run(*arguments):
             return await run_cli(*arguments, "-n", site.namespace, "-o", "json", kubeconfig=control_plane.kubeconfig)
@@ -143,6 +149,15 @@ async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_re
         assert explained.json["configuration"]["grant"]["commit"] == first
         assert explained.json["owner"] == f"Sync/{site.namespace}/site"
         assert {"Canary", "CommitFailed"} <= {event["reason"] for event in (await run("events")).json["items"]}
+        page = page_of(await state_of(site.admin, namespace=site.namespace))
+        assert "CommitFailed" in page.partition("<h2>Device configurations</h2>")[2].partition("<h2>")[0]
+
+        arguments = ("reconcile", f"iosxeconfig/{b}", "--wait", "-n", site.namespace)
+        retry = asyncio.create_task(run_cli(*arguments, kubeconfig=control_plane.kubeconfig))
+        await site.until_found(site.path(b), lambda tree: ANNOTATION_REQUESTED_AT in tree["metadata"]["annotations"])
+        token = (await site.admin.get(site.path(b)))["metadata"]["annotations"][ANNOTATION_REQUESTED_AT]
+        await site.report(b, lastHandledReconcileAt=token)
+        assert (await retry).code == 0
 
         second = site.world.push(site.config_files(b, c, vlan=20))
         await site.until_grant(c, generation=2, reason="PlanPending")

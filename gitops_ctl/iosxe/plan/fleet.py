@@ -10,11 +10,11 @@ written to, because every step would then rewrite the status of all the others.
 
 import shlex
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, Outcome, PublishedPlan
 from gitops_ctl.core.conditions import cut, listed
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.moment import from_rfc3339, to_rfc3339
@@ -80,7 +80,7 @@ def holds_slot(config: ConfigState) -> bool:
 class _Planner:
     def __init__(self, fleet: FleetState) -> None:
         self._fleet = fleet
-        self._configs = sorted(fleet.configs, key=lambda config: config.key)
+        self._configs = sorted(map(self._restore_failure, fleet.configs), key=lambda config: config.key)
         self._conflicts = _find_conflicts(self._configs, fleet.declarations)
         self._budgets = Budgets(fleet.policy)
         self._waves: dict[str | None, _Wave] = {}
@@ -109,6 +109,20 @@ class _Planner:
         grants = ((one, self._build_grant(one, decisions[one.key])) for one in self._configs if one.key in decisions)
         return {config.key: grant for config, grant in grants if grant != config.grant}
 
+    def _find_failed_commit(self, config: ConfigState) -> str | None:
+        """Return the commit of the last write, if that failed and Git still declares the same spec."""
+        write, declaration = config.failed_write, self._fleet.declarations.get(config.key)
+        is_same = write is not None and declaration is not None and write.commit == declaration.commit
+        return write.commit if write is not None and is_same else None
+
+    def _restore_failure(self, config: ConfigState) -> ConfigState:
+        """An edit outside Git starts a new generation, which has no outcome. That must not release the other devices."""
+        write, has_result = config.failed_write, config.outcome is not None and config.outcome.result != "Blocked"
+        if write is None or has_result or self._find_failed_commit(config) is None:
+            return config
+        outcome = Outcome(generation=config.generation, result=write.result, reason=write.reason, at=write.at)
+        return replace(config, outcome=outcome)
+
     def _find_origin(self, config: ConfigState) -> tuple[str | None, str]:
         """Return the commit and signer of the live spec. A generation stays in the wave that it first joined."""
         grant, declaration = config.current_grant, self._fleet.declarations.get(config.key)
@@ -125,9 +139,11 @@ class _Planner:
         return self._fleet.devices.get(config.device, _UNKNOWN_DEVICE)
 
     def _record_outcome(self, config: ConfigState) -> None:
-        if config.outcome is None or config.drift_policy != "revert" or self._find_origin(config)[0] is None:
+        commit = self._find_origin(config)[0] if config.drift_policy == "revert" else None
+        commit = commit or self._find_failed_commit(config)
+        if config.outcome is None or commit is None:
             return
-        wave = self._get_wave(config)
+        wave = self._waves.setdefault(commit, _Wave())
         if config.outcome.result == "Applied":
             wave.is_proven = True
         elif config.outcome.result in ("Failed", "RolledBack"):
@@ -136,8 +152,8 @@ class _Planner:
 
     def _occupy(self, config: ConfigState) -> None:
         self._budgets.occupy(config.device, self._get_device(config).labels)
-        if _is_granted(config) and config.outcome is None:
-            self._get_wave(config).has_active_write = True
+        if config.grant is not None and config.grant.state == "Granted" and config.outcome is None:
+            self._waves.setdefault(config.grant.commit, _Wave()).has_active_write = True
 
     def _decide(self, config: ConfigState) -> _Decision | None:
         """Decide everything that does not depend on a free slot; None if the object only needs one."""
@@ -261,8 +277,8 @@ def _is_granted(config: ConfigState) -> bool:
 
 
 def _is_writing_under_grant(config: ConfigState) -> bool:
-    """A grant is never changed during its write: the transaction has to end in a known state first."""
-    return config.is_writing and _is_granted(config)
+    """A grant is never changed during its write, even if the spec is: the write has to end in a known state first."""
+    return config.is_writing and config.grant is not None and config.grant.state == "Granted"
 
 
 def _has_expired(grant: Grant, now: datetime) -> bool:

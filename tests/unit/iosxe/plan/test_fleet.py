@@ -8,8 +8,10 @@ import pytest
 from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, GrantedConsent, Outcome, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet import names
+from gitops_ctl.iosxe.cached import trim_config
 from gitops_ctl.iosxe.model import ConfigState, Declaration, DeviceState
 from gitops_ctl.iosxe.plan.fleet import START_TIMEOUT, FleetState, plan_grants
+from tests.support.iosxe_configs import a_config, an_outcome
 from tests.support.topology_devices import policy
 
 FIRST, SECOND = "1" * 40, "2" * 40
@@ -72,6 +74,11 @@ class Fleet:
         generation = self.configs[name].generation
         self.set(name, outcome=Outcome(generation=generation, result=result, at="2026-02-01T00:00:00Z"))
         self.set(name, is_writing=False)
+
+    def observe(self, name, *, generation=1, policy="revert", **status):
+        """Take an object's state from a live object with this status, and keep its grant."""
+        tree = a_config(name, metadata={"namespace": "campus", "generation": generation}, driftPolicy=policy)
+        self.configs[name] = replace(trim_config({**tree, "status": status}).state, grant=self.grant(name))
 
     def apply_commit(self, name, commit):
         generation = self.configs[name].generation + 1
@@ -211,6 +218,43 @@ def test_a_newer_commit_supersedes_a_failed_one_without_releasing_its_old_specs(
     fleet.apply_commit("b", SECOND)
     assert fleet.reconcile() == ["Canary", "CanaryPending", "Superseded"]
     assert [fleet.grant(name).commit for name in "abc"] == [SECOND, SECOND, FIRST]
+
+
+@pytest.mark.parametrize("edited_policy", ["revert", "pause"])
+def test_an_edit_outside_git_does_not_release_a_halted_commit(edited_policy):
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    history = [{**an_outcome("RolledBack"), "commit": FIRST}]
+    fleet.observe("a", generation=2, policy=edited_policy, history=history)
+    fleet.declare("a", problem="differs", is_outdated=True)
+    assert fleet.reconcile() == ["NotDeclared", "CommitFailed"]
+    fleet.declare("a", problem="", is_outdated=False)
+    fleet.observe("a", generation=3, history=history, outcome=an_outcome("Blocked", 3))
+    assert fleet.reconcile() == ["RetryAllowed", "CommitFailed"]
+    fleet.declare("a", commit=SECOND)
+    fleet.observe("a", generation=4, history=history)
+    assert fleet.reconcile() == ["PlanPending", "Canary"]
+
+
+@pytest.mark.parametrize(("first", "reason"), [("Drift", "CanaryPending"), ("Change", "Admitted")])
+def test_a_repair_on_a_device_that_needed_no_change_does_not_pass_for_the_canary(first, reason):
+    fleet = Fleet("abc")
+    fleet.reconcile()
+    history = [{**an_outcome("Applied"), "trigger": trigger} for trigger in ("SecretRotation", first)]
+    fleet.observe("b", outcome=an_outcome("Applied"), history=history)
+    assert fleet.reconcile() == ["Canary", "Completed", reason]
+
+
+def test_a_canary_whose_spec_changes_during_its_write_stays_the_canary_until_the_write_ends():
+    fleet = Fleet("ab")
+    fleet.reconcile()
+    fleet.set("a", is_writing=True)
+    fleet.apply_commit("a", SECOND)
+    for _ in range(2):
+        assert fleet.reconcile()[1] == "CanaryPending"
+    fleet.set("a", is_writing=False)
+    assert fleet.reconcile() == ["Canary", "Canary"]
+    assert [fleet.grant(name).commit for name in "ab"] == [SECOND, FIRST]
 
 
 def test_a_failure_does_not_stop_another_commit():
