@@ -1,7 +1,7 @@
 """`python tools/render_install.py [--check]`: schemas/install.yaml, everything that a cluster needs, from the chart's default values.
 
 For a cluster without Helm: namespace, CustomResourceDefinitions, rights, admission policies and the manager, in the order in which they are
-applied.  The objects that the demos add are written too.  With `--check` nothing is written; the exit code is 1 when the committed file is not fresh.
+applied.  The objects that `up --devices` adds are written too.  With `--check` nothing is written; the exit code is 1 when the committed file is not fresh.
 """
 
 import argparse
@@ -17,7 +17,7 @@ from gitops_ctl.api.crd import crd_of
 from gitops_ctl.api.generate import to_yaml
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.demo.chart import TOPOLOGY_FILE, TOPOLOGY_VALUES
+from gitops_ctl.local.topology import TOPOLOGY_FILE, TOPOLOGY_VALUES
 
 ROOT = Path(__file__).resolve().parents[1]
 CHART = ROOT / "charts" / "gitops-ctl"
@@ -82,8 +82,8 @@ def install_text() -> str:
     return _HEADER + "---\n".join(to_yaml(tree) for tree in install_objects())
 
 
-def render_demo_text() -> str:
-    """What managed topology adds or changes; the demos run the manager as a process, not as a Deployment."""
+def render_topology_text() -> str:
+    """What managed topology adds or changes; a local system runs the manager as a process, not as a Deployment."""
     defaults = chart_objects()
     added = [tree for tree in chart_objects(TOPOLOGY_VALUES) if tree not in defaults and tree["kind"] != "Deployment"]
     return _HEADER + "---\n".join(map(to_yaml, added))
@@ -96,7 +96,7 @@ def main(arguments: Sequence[str]) -> int:
     )
     parser.add_argument("--check", action="store_true", help="write nothing; fail when the committed file is not fresh")
     options = parser.parse_args(arguments)
-    texts = {TARGET: install_text(), TOPOLOGY_FILE: render_demo_text()}
+    texts = {TARGET: install_text(), TOPOLOGY_FILE: render_topology_text()}
     stale = [path for path, text in texts.items() if not path.exists() or path.read_text() != text]
     for path in stale:
         if options.check:

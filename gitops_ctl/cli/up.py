@@ -13,6 +13,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.fleet.forms import is_dns_label
 from gitops_ctl.local.binaries import assets_warnings
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import GiteaFolder
@@ -27,6 +28,12 @@ _directory = click.option(
     show_default="$XDG_STATE_HOME/gitops-ctl/local",
     help="Folder of the local system.",
 )
+
+
+def _validate_namespace(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
+    if value is not None and not is_dns_label(value):
+        raise click.BadParameter(f"{value!r} is not a namespace: use up to 63 lower-case letters, digits and inner '-'")
+    return value or ""
 
 
 @click.command()
@@ -49,6 +56,12 @@ _directory = click.option(
     "--nodes", type=click.IntRange(0, 1000), default=0, help="Number of simulated Nodes; above 16, kwok is built."
 )
 @click.option("--forge", is_flag=True, help="Run a Gitea beside it: repositories, pull requests and reviews.")
+@click.option(
+    "--devices",
+    metavar="NAMESPACE",
+    callback=_validate_namespace,
+    help="Configure the CiscoDevices of this namespace: run their network worker on this machine.",
+)
 @click.option("--manager/--no-manager", default=True, show_default=True, help="Install gitops-ctl and run its manager.")
 @_directory
 @output_option
@@ -61,6 +74,7 @@ def up(  # noqa: PLR0913 - each is an option
     audit: bool,
     nodes: int,
     forge: bool,
+    devices: str,
     manager: bool,
     directory: Path,
     output: Format,
@@ -69,13 +83,16 @@ def up(  # noqa: PLR0913 - each is an option
 
     Takes the first that works: the cluster of --kubeconfig, the programs in KUBEBUILDER_ASSETS, a kind cluster when a container
     engine answers, or programs that are downloaded once from conda-forge (112 MB; off x86-64 they are built from Go modules).  Into a
-    cluster that is named nothing is installed: `gitops-ctl bootstrap` does that.  With --audit, --nodes, --forge or --foreground kind is passed over.
+    cluster that is named nothing is installed: `gitops-ctl bootstrap` does that.  With --audit, --nodes, --forge, --devices or
+    --foreground kind is passed over.
     """
-    asked = {"--forge": forge, "--foreground": foreground, "--audit": audit, "--nodes": nodes}
+    asked = {"--forge": forge, "--foreground": foreground, "--audit": audit, "--nodes": nodes, "--devices": devices}
     if (option := next(filter(asked.get, asked), "")) and (kubeconfig is not None or provider == Provider.KIND.value):
         raise click.UsageError(f"{option} needs a system that is made of processes")
     if context and kubeconfig is None:
         raise click.UsageError("--context needs --kubeconfig")
+    if devices and not manager:
+        raise click.UsageError("--devices needs the manager; leave out --no-manager")
     request = Request(
         directory=directory.absolute(),
         kubeconfig=kubeconfig and kubeconfig.absolute(),
@@ -84,6 +101,7 @@ def up(  # noqa: PLR0913 - each is an option
         options=Options(audit=audit, nodes=nodes),
         manager=manager,
         forge=forge,
+        devices=devices,
     )
     for warning in assets_warnings() if kubeconfig is None else ():
         say(warning, err=True)
@@ -97,14 +115,26 @@ def up(  # noqa: PLR0913 - each is an option
         state = asyncio.run(bring_up(request, progress=progress, clock=clock))
     write_result(_result(state), form=output)
     if output in (Format.TABLE, Format.WIDE):
-        kubectl = "kubectl" if shutil.which("kubectl") else state.kubectl or "kubectl"
-        first = "gitops-ctl bootstrap URL -n NAMESPACE --no-install" if state.manager else f"{kubectl} get namespaces"
-        if state.forge:
-            accounts = GiteaFolder(SystemFolder(directory.absolute()).forge)
-            say(
-                "", f"forge: {state.forge}", f"  tokens and passwords: {accounts.accounts}", f"  CA: {accounts.ca_file}"
-            )
-        say("", "next:", f"  export KUBECONFIG={state.kubeconfig}", f"  {first}", "  gitops-ctl down")
+        _print_next_steps(state, SystemFolder(request.directory))
+
+
+def _print_next_steps(state: SystemState, folder: SystemFolder) -> None:
+    kubectl = "kubectl" if shutil.which("kubectl") else state.kubectl or "kubectl"
+    steps = ["gitops-ctl bootstrap URL -n NAMESPACE --no-install" if state.manager else f"{kubectl} get namespaces"]
+    if state.forge:
+        accounts = GiteaFolder(folder.forge)
+        say("", f"forge: {state.forge}", f"  tokens and passwords: {accounts.accounts}", f"  CA: {accounts.ca_file}")
+    if namespace := state.devices:
+        log = folder.logs / "worker-network.log"
+        say("", f"devices: the network worker of {namespace} starts with the first CiscoDevice", f"  its log: {log}")
+        steps = [
+            f"{kubectl} create secret generic NAME -n {namespace} --from-file=username,password,known_hosts",
+            f"gitops-ctl bootstrap URL -n {namespace} --path FOLDER --no-install  # for file://, add --allow-file-url",
+            f"gitops-ctl rights main -n {namespace} | {kubectl} apply -f -",
+            f"gitops-ctl reconcile gsync/main -n {namespace}",
+            f"gitops-ctl status -n {namespace}",
+        ]
+    say("", "next:", *(f"  {step}" for step in (f"export KUBECONFIG={state.kubeconfig}", *steps, "gitops-ctl down")))
 
 
 @click.command()
@@ -132,6 +162,7 @@ def _result(state: SystemState) -> Result:
         "processes": dict(state.pids),
         "manager": state.manager,
         "forge": state.forge,
+        "devices": state.devices,
     }
     row = (state.kind, state.url, state.version, state.kubeconfig, ", ".join(f"{k}={v}" for k, v in state.pids.items()))
     table = Table(("PROVIDER", "SERVER", "VERSION", "KUBECONFIG", "PROCESSES"), (row,), wide_from=4)

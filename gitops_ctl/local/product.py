@@ -82,16 +82,10 @@ async def install_product(client: KubeClient) -> None:
     await established(client, mapper)
 
 
-async def install_as_admin(folder: SystemFolder, *, url: str, clock: Clock) -> None:
-    """`install_product` into the system of a folder.
-
-    Raises:
-        GitopsError: the server cannot be reached or does not take an object.
-    """
+def connect(folder: SystemFolder, kubeconfig: Path, *, url: str, clock: Clock) -> KubeClient:
+    """Return a client for an identity whose kubeconfig was issued in that folder."""
     # Not by the kubeconfig: the official client's configuration takes half a second to import.
-    config = ClusterConfig(url, tls=client_context(folder, folder.admin_kubeconfig))
-    async with KubeClient(config, component="up", clock=clock) as client:
-        await install_product(client)
+    return KubeClient(ClusterConfig(url, tls=client_context(folder, kubeconfig)), component="up", clock=clock)
 
 
 def manager_process(folder: SystemFolder, *, url: str, clock: Clock) -> ProcessSpec:
@@ -127,7 +121,7 @@ class LocalManager:
         """Start the process; its end is noticed and it is started again."""
         await self._family.spawn(self._spec)
         self._on_change(self._family.pids[self._spec.name], None)
-        self._keeping = asyncio.create_task(self._keep(), name="keep the manager")
+        self._keeping = asyncio.create_task(self._keep(), name=f"keep {self._spec.name}")
 
     async def stop(self, *, graceful: bool = True) -> None:
         """End it, with its time to finish if `graceful`; nothing happens when it was never started."""

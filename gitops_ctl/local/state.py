@@ -8,6 +8,7 @@ ports.json     ports of the last start, preferred at the next
 certs/         authorities, keys, certificates
 etcd/          the data; survives `down`, removed by `down --purge`
 gitea/         the forge with its accounts and repositories, when one was asked for; as etcd/
+devices/       per namespace, the journal and the token of the network worker; as etcd/
 cache/         what the manager fetched
 logs/          one file per process, and audit.log when asked for
 *.kubeconfig   admin, and one per further identity
@@ -28,7 +29,17 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.local.certificates import write_private
 
-_MADE = ("certs", "etcd", "gitea", "cache", "logs", "admin.kubeconfig", "audit-policy.yaml", "kwok-stages.yaml")
+_MADE = (
+    "certs",
+    "etcd",
+    "gitea",
+    "devices",
+    "cache",
+    "logs",
+    "admin.kubeconfig",
+    "audit-policy.yaml",
+    "kwok-stages.yaml",
+)
 
 
 def state_home() -> Path:
@@ -43,6 +54,7 @@ class SystemState:
 
     `manager` is the process id of the product's manager, 0 when it does not run here; it changes when that is started again.
     `forge` is the address of the forge, empty when none runs here; `nodes` counts the simulated Nodes.
+    `devices` is the namespace whose network worker runs here, empty when none does.
     """
 
     kind: str
@@ -56,6 +68,7 @@ class SystemState:
     manager: int = 0
     forge: str = ""
     nodes: int = 0
+    devices: str = ""
 
 
 class SystemFolder:
@@ -67,6 +80,7 @@ class SystemFolder:
         self.etcd = path / "etcd"
         self.old_etcd_marker = self.etcd / "written-by-3.4"
         self.forge = path / "gitea"
+        self.devices = path / "devices"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"
         self._system = path / "system.json"

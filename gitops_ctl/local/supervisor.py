@@ -1,8 +1,8 @@
 """The process behind `gitops-ctl up`: runs one control plane and ends with it, or only the manager beside a cluster of kind.
 
 Run as `python -m gitops_ctl.local.supervisor` with a JSON job as its only argument.  It stops everything when it gets SIGTERM or
-SIGINT, when a component ends by itself, and when the process that the job names as its owner is gone; a manager that ends by itself is
-started again.  When it is killed itself, the kernel kills the components and the manager.
+SIGINT, when a component ends by itself, and when the process that the job names as its owner is gone; a manager or a network worker that ends
+by itself is started again.  When it is killed itself, the kernel kills the components and the manager.
 """
 
 import asyncio
@@ -13,6 +13,7 @@ import sys
 from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -30,6 +31,7 @@ from gitops_ctl.local.supervise import Exit, log_tail
 
 if TYPE_CHECKING:
     from gitops_ctl.local.kindmanager import KindManager
+    from gitops_ctl.local.networkworker import NetworkWorkerRunner
     from gitops_ctl.local.product import LocalManager
 
 _POLL_S = 0.05
@@ -44,6 +46,7 @@ class Job:
         owner: process id whose end also ends the system, 0 for none.
         manager: install the product and run its manager.
         forge: run a Gitea beside it.
+        devices: namespace to turn on managed topology and run the network worker for; needs `manager`.
     """
 
     directory: Path
@@ -53,6 +56,7 @@ class Job:
     kwok: Kwok | None = None
     manager: bool = False
     forge: Gitea | None = None
+    devices: str = ""
 
     def to_json(self) -> str:
         return json.dumps(asdict(self), default=str)
@@ -72,7 +76,8 @@ class Job:
             name: tuple(value) if isinstance(value, list) else value for name, value in tree["options"].items()
         }
         options = Options(**given)
-        return Job(Path(tree["directory"]), binaries, options, tree["owner"], kwok, tree["manager"], forge)
+        directory = Path(tree["directory"])
+        return Job(directory, binaries, options, tree["owner"], kwok, tree["manager"], forge, tree["devices"])
 
 
 async def supervise(job: Job, *, clock: Clock) -> str:
@@ -123,7 +128,7 @@ def _system_of(job: Job, folder: SystemFolder, clock: Clock) -> "_System | KindM
 
 
 class _System:
-    """The control plane, and the forge and the manager when the job has them."""
+    """The control plane, and the forge, the manager and the network worker when the job has them."""
 
     def __init__(self, job: Job, binaries: Binaries, folder: SystemFolder, clock: Clock) -> None:
         self._kubectl = binaries.kubectl
@@ -133,6 +138,7 @@ class _System:
         self._clock = clock
         self._forge = GiteaServer(job.forge, folder.forge, clock=clock) if job.forge else None
         self._manager: LocalManager | None = None
+        self._worker: NetworkWorkerRunner | None = None
         self._takes_writes = True
 
     @property
@@ -149,15 +155,26 @@ class _System:
         if self._forge is not None:
             await self._forge.start()
         self._folder.write_failure("")
-        if not self._job.manager:
+        if self._job.manager:
+            await self._start_product()
+        else:
             self._folder.write_state(self._state(manager=0))
-            return
-        # With the Kubernetes client, which is not needed to ask for the help text.
-        from gitops_ctl.local.product import LocalManager, install_as_admin, manager_process  # noqa: PLC0415
 
-        await install_as_admin(self._folder, url=self.plane.url, clock=self._clock)
-        spec = manager_process(self._folder, url=self.plane.url, clock=self._clock)
-        self._manager = LocalManager(spec, clock=self._clock, on_change=self._manager_started)
+    async def _start_product(self) -> None:
+        # With the Kubernetes client, which is not needed to ask for the help text.
+        from gitops_ctl.local import networkworker, product, topology  # noqa: PLC0415
+
+        folder, url, clock, namespace = self._folder, self.plane.url, self._clock, self._job.devices
+        spec = product.manager_process(folder, url=url, clock=clock)
+        async with product.connect(folder, folder.admin_kubeconfig, url=url, clock=clock) as client:
+            await product.install_product(client)
+            if namespace:
+                await topology.install_topology(client, namespace, create_fleet_policy=True)
+                spec = topology.enable_topology(spec)
+                log = partial(_log, clock)
+                self._worker = networkworker.NetworkWorkerRunner(folder, namespace, url=url, clock=clock, log=log)
+                self._worker.start()
+        self._manager = product.LocalManager(spec, clock=clock, on_change=self._manager_started)
         await self._manager.start()
 
     def _manager_started(self, pid: int, before: Exit | None) -> None:
@@ -179,8 +196,10 @@ class _System:
                 task.cancel()
 
     async def stop(self) -> None:
-        """The manager first, so that it can release its Lease.  Nobody gets time for last writes that nothing would take."""
+        """Worker and manager first, so that they can release their Leases.  Nobody gets time for last writes that nothing would take."""
         self._folder.clear_state()
+        if self._worker is not None:
+            await self._worker.stop(graceful=self._takes_writes)
         if self._manager is not None:
             await self._manager.stop(graceful=self._takes_writes)
         if self._forge is not None:
@@ -223,7 +242,7 @@ async def start_supervisor(job: Job, *, clock: Clock) -> SystemState:
     )
 
 
-async def stop_supervisor(folder: SystemFolder, *, timeout_s: float = 30.0) -> bool:
+async def stop_supervisor(folder: SystemFolder, *, timeout_s: float = 60.0) -> bool:
     """Ask the supervisor to stop, also one that is still starting, and wait for its end; False when there is none.
 
     Raises:
@@ -293,6 +312,7 @@ def _state(job: Job, plane: ControlPlane) -> SystemState:
         pids=dict(plane.pids),
         audit_log=str(plane.folder.logs / "audit.log") if job.options.audit else "",
         nodes=job.options.nodes,
+        devices=job.devices,
     )
 
 

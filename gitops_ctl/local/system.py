@@ -42,7 +42,8 @@ class Request:
     """What a person asked for.  `kubeconfig` names an existing cluster and leaves nothing else to choose.
 
     With `manager` the product is installed and its manager runs as a process of this machine, unless the cluster is a named one.
-    Only a system of processes can have a `forge`, a Gitea beside it, simulated Nodes and an audit log.
+    Only a system of processes can have a `forge`, a Gitea beside it, simulated Nodes, an audit log, and `devices`: the namespace
+    whose CiscoDevices the manager and a network worker serve.
     Such a system ends with the process `owner`, also when that is killed; 0 lets it outlive everybody.
     """
 
@@ -53,13 +54,15 @@ class Request:
     options: Options = field(default_factory=Options)
     manager: bool = False
     forge: bool = False
+    devices: str = ""
     owner: int = 0
     environment: Mapping[str, str] = field(default_factory=lambda: dict(os.environ))
 
     @property
     def needs_processes(self) -> bool:
         """Whether it asks for what no other cluster has."""
-        return self.provider is Provider.PROCESSES or self.forge or self.options.audit or self.options.nodes > 0
+        parts = (self.forge, self.devices, self.options.audit, self.options.nodes)
+        return self.provider is Provider.PROCESSES or any(parts)
 
 
 async def bring_up(request: Request, *, progress: Progress, clock: Clock) -> SystemState:
@@ -150,8 +153,11 @@ async def job_for(request: Request, *, progress: Progress) -> Job:
         if request.forge
         else None
     )
-    directory, owner = request.directory.absolute(), request.owner
-    return Job(directory, binaries, request.options, owner=owner, kwok=kwok, manager=request.manager, forge=forge)
+    options = request.options
+    if request.devices and not options.nodes:
+        options = replace(options, nodes=1)  # for the worker's Pod
+    directory = request.directory.absolute()
+    return Job(directory, binaries, options, request.owner, kwok, request.manager, forge, request.devices)
 
 
 async def take_down(folder: SystemFolder, *, purge: bool) -> bool:
@@ -266,6 +272,7 @@ def _require_all_parts(request: Request, folder: SystemFolder, state: SystemStat
     lacks = {
         "a manager": request.manager and not state.manager,
         "a forge": request.forge and not state.forge,
+        f"a network worker for {request.devices}": request.devices not in ("", state.devices),
         "an audit log": request.options.audit and not state.audit_log,
         f"{request.options.nodes} simulated Nodes": request.options.nodes > state.nodes,
     }

@@ -17,6 +17,7 @@ from gitops_ctl.local.gitserver import GitServer, Login
 from gitops_ctl.local.product import MANAGER_ACCOUNT
 from gitops_ctl.local.workshop import Workshop
 
+DEVICE_NAMESPACE: Final = "campus"
 PLATFORM: Final = "platform-author"
 NETWORK: Final = "network-author"
 APPROVER: Final = "change-approver"

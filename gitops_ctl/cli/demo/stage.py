@@ -65,13 +65,21 @@ class Stage:
     say: Callable[[str], None]
     clock: Clock = field(default_factory=SystemClock)
 
-    async def cluster(self, name: str, options: Options, *, manager: bool = False, forge: bool = False) -> Cluster:
-        """A control plane in the folder of that name; `manager` and `forge` run beside it."""
+    async def cluster(
+        self, name: str, options: Options, *, manager: bool = False, forge: bool = False, devices: str = ""
+    ) -> Cluster:
+        """A control plane in the folder of that name; `manager`, `forge` and `devices` are as for `up`."""
         folder = SystemFolder(self.home / name)
         self.stack.push_async_callback(stop_supervisor, folder)
         # With an owner: whoever closes the terminal ends it too.
         request = Request(
-            folder.path, provider=Provider.PROCESSES, options=options, manager=manager, forge=forge, owner=os.getpid()
+            folder.path,
+            provider=Provider.PROCESSES,
+            options=options,
+            manager=manager,
+            forge=forge,
+            devices=devices,
+            owner=os.getpid(),
         )
         with progress_for(sys.stderr) as progress:
             state = await bring_up(request, progress=progress, clock=self.clock)

@@ -126,7 +126,8 @@ def _assess_readiness(tree: JsonObject) -> JsonObject:
     if text_at(grant, "state") == "Waiting" or reason == GrantReason.PAUSED:
         return {**by_grant, "status": "Unknown"}
     if not ready:
-        hint = "no worker has reported yet" if grant else "no grant yet; is managedTopology enabled in the chart?"
+        no_grant = "no grant yet; enable managedTopology in the chart, or start a local system with `up --devices`"
+        hint = "no worker has reported yet" if grant else no_grant
         return {"status": "Unknown", "reason": "Pending", "message": hint}
     return {**ready, "status": "Unknown"} if is_reconciling and reason in SLOT_REASONS else ready
 

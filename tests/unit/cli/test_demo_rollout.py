@@ -69,8 +69,8 @@ async def test_the_kubeconfig_of_a_worker_holds_the_token_of_its_pod(tmp_path):
         {"apiVersion": "v1", "kind": "Pod", "name": "network-1", "uid": "pod-uid"},
     )
     tree = yaml.safe_load(path.read_text())
-    assert tree["users"][0]["user"] == {"token": "bound"}
-    assert path.stat().st_mode & 0o077 == 0
+    token_file = tmp_path.joinpath(tree["users"][0]["user"]["tokenFile"])
+    assert (token_file.read_text(), token_file.stat().st_mode & 0o077) == ("bound", 0)
 
 
 async def test_the_running_pod_of_a_plane_is_found():

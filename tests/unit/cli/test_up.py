@@ -29,6 +29,7 @@ def test_a_purge_leaves_what_was_there_before_and_what_others_added(
     put(tmp_path, "cache/mine")
     SystemFolder(tmp_path).create()
     put(tmp_path, "etcd/db", "gitea/db", "certs/manager.crt", "manager.kubeconfig", "kwok-stages.yaml", "ports.json")
+    put(tmp_path, "devices/journal")
     put(tmp_path, "mine.kubeconfig")
     assert run(["down", "--purge", "--directory", str(tmp_path)]) == 0
     assert (tmp_path / "cache/mine").exists()
@@ -41,7 +42,16 @@ def test_a_purge_of_what_is_not_there_makes_nothing(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "options", [["--foreground", "--kubeconfig", __file__], ["--foreground", "--provider", "kind"], ["--context", "a"]]
+    "options",
+    [
+        ["--foreground", "--kubeconfig", __file__],
+        ["--foreground", "--provider", "kind"],
+        ["--context", "a"],
+        ["--devices", "lab", "--provider", "kind"],
+        ["--devices", "lab", "--no-manager"],
+        ["--devices", "../lab"],
+        ["--devices", ""],
+    ],
 )
 def test_up_starts_nothing_in_place_of_what_was_named(
     tmp_path: Path, options: list[str], capsys: pytest.CaptureFixture[str]

@@ -84,6 +84,13 @@ async def test_a_system_that_is_up_is_not_taken_for_one_with_more(ups: Ups) -> N
     assert caught.value.code is ErrorCode.LOCAL_BUSY
 
 
+@pytest.mark.parametrize("running", ["", "campus"])
+async def test_a_system_without_the_worker_of_a_namespace_is_not_taken_for_one_with_it(ups: Ups, running: str) -> None:
+    ups.runs(replace(BARE, manager=7, devices=running))
+    with pytest.raises(BlockedError, match="up without a network worker for lab"):
+        await ups.up(replace(ups.request, manager=True, devices="lab"))
+
+
 async def test_a_system_that_has_all_that_is_asked_for_or_more_is_given_back(ups: Ups) -> None:
     state = ups.runs(replace(BARE, manager=7, audit_log="audit.log", nodes=2))
     assert await ups.up(replace(ups.request, manager=True, options=Options(audit=True, nodes=2))) == state

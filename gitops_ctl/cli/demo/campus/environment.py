@@ -6,20 +6,18 @@ from typing import Final
 import yaml
 
 from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP
-from gitops_ctl.cli.demo.chart import DEVICE_NAMESPACE
-from gitops_ctl.cli.demo.repository import Repository, Team, example_documents, may_apply, on_git_server
-from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
-from gitops_ctl.cli.demo.workers import (
-    CLUSTER_OPTIONS,
-    build_manager_process,
-    build_worker_processes,
-    install_topology,
-    start_manager,
+from gitops_ctl.cli.demo.repository import (
+    DEVICE_NAMESPACE,
+    Repository,
+    Team,
+    example_documents,
+    may_apply,
+    on_git_server,
 )
+from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
 from gitops_ctl.cli.demo.world import World
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
-from gitops_ctl.local.deviceworkers import Workplace
-from gitops_ctl.local.product import install_product
+from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.simulators.iosxe.management import ManagementPath
 from gitops_ctl.local.simulators.iosxe.server import SwitchServer
 from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
@@ -58,11 +56,8 @@ class CampusEnvironment(World):
 
 async def start_campus(stage: Stage) -> CampusEnvironment:
     """Start everything, with the inventory and the fleet policy signed and pushed."""
-    cluster = await stage.cluster("system", CLUSTER_OPTIONS)
+    cluster = await stage.cluster("system", Options(durable=False), manager=True, devices=DEVICE_NAMESPACE)
     stage.say(f"control plane: {cluster}")
-    await install_product(cluster.client)
-    await install_topology(cluster)
-    await start_manager(stage, build_manager_process(cluster))
     repository = on_git_server(stage, _TEAM, name="network")
     stage.say(f"Git server: {repository.url}")
     server = stage.stack.enter_context(SwitchServer())
@@ -72,9 +67,6 @@ async def start_campus(stage: Stage) -> CampusEnvironment:
     await repository.publish("Add the switches and the fleet policy", cluster)
     login = {key: value.decode() for key, value in server.build_credentials().items()}
     await cluster.apply(secret(DEVICE_NAMESPACE, name, login) for name in switches)
-    place = Workplace(DEVICE_NAMESPACE, stage.home, {}, {"network": ("--start-spread=0", "--worker-poll=1")})
-    async for worker in build_worker_processes(stage, cluster, place):
-        await stage.spawn(worker)
     stage.say("manager and network worker: two processes, each with its own account and its shipped rights")
     return CampusEnvironment(stage, cluster, repository, switches)
 

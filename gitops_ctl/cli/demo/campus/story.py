@@ -6,8 +6,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.cli.demo.campus.environment import CampusEnvironment
-from gitops_ctl.cli.demo.chart import DEVICE_NAMESPACE
-from gitops_ctl.cli.demo.repository import NETWORK, PLATFORM
+from gitops_ctl.cli.demo.repository import DEVICE_NAMESPACE, NETWORK, PLATFORM
 from gitops_ctl.cli.demo.telling import Step
 from gitops_ctl.cli.demo.world import require
 from gitops_ctl.core.conditions import is_true

@@ -7,8 +7,7 @@ from typing import Final
 import yaml
 
 from gitops_ctl.api.manifests import manifest
-from gitops_ctl.cli.demo.chart import DEVICE_NAMESPACE
-from gitops_ctl.cli.demo.repository import Repository, Team, example_documents, may_apply
+from gitops_ctl.cli.demo.repository import DEVICE_NAMESPACE, Repository, Team, example_documents, may_apply
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.local.ports import LOOPBACK
 from gitops_ctl.local.switches import Image, Ports, Served, Switch

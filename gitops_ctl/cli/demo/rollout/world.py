@@ -17,18 +17,13 @@ from gitops_ctl.cli.demo.rollout.repository import (
     write_fleet,
 )
 from gitops_ctl.cli.demo.stage import Cluster, Stage, secret
-from gitops_ctl.cli.demo.workers import (
-    CLUSTER_OPTIONS,
-    build_manager_process,
-    build_worker_processes,
-    install_topology,
-    start_manager,
-)
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at
-from gitops_ctl.local.deviceworkers import Workplace
-from gitops_ctl.local.product import install_product
+from gitops_ctl.local.controlplane import Options
+from gitops_ctl.local.deviceworkers import Workplace, worker_pod, write_pod_kubeconfig
+from gitops_ctl.local.product import LocalManager, install_product, manager_process
 from gitops_ctl.local.supervise import ProcessSpec
 from gitops_ctl.local.switches import Switch, Switches
+from gitops_ctl.local.topology import enable_topology, install_topology
 
 FAILING: Final = "access-a2"
 """The switch that does not boot the second image."""
@@ -64,7 +59,9 @@ async def rollout_world(stage: Stage, *, small: bool) -> RolloutWorld:
     fleet = example_switches({FAILING: (SECOND.image.version,)})
     world = await rollout_site(stage, [one for one in fleet if one.name in FEW or not small])
     stage.say("manager and two device workers: processes of their own, each with its account and its shipped rights")
-    await start_manager(stage, rollout_manager(world.cluster))
+    manager = LocalManager(rollout_manager(world.cluster), clock=stage.clock, on_change=lambda _pid, _exit: None)
+    stage.stack.push_async_callback(manager.stop)
+    await manager.start()
     async for worker in rollout_workers(stage, world.cluster, world.switches):
         await stage.spawn(worker)
     return world
@@ -72,7 +69,7 @@ async def rollout_world(stage: Stage, *, small: bool) -> RolloutWorld:
 
 async def rollout_cluster(stage: Stage) -> Cluster:
     """Start control plane and forge, with the data that they had when they were stopped."""
-    return await stage.cluster("system", CLUSTER_OPTIONS, forge=True)
+    return await stage.cluster("system", Options(nodes=1, node_names=("host-1",), durable=False), forge=True)
 
 
 async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
@@ -94,17 +91,23 @@ async def rollout_site(stage: Stage, fleet: Sequence[Switch]) -> RolloutWorld:
 
 async def _install(cluster: Cluster, switches: Switches) -> None:
     """Managed topology, and the Secrets of the switches."""
-    await install_topology(cluster)
+    await install_topology(cluster.client, NAMESPACE, create_fleet_policy=False)
     logins = (secret(NAMESPACE, name, switches.login(name)) for name in switches.ports)
     await cluster.apply((secret(NAMESPACE, "access-tls", switches.tls()), *logins))
 
 
 def rollout_manager(cluster: Cluster) -> ProcessSpec:
     """The process of a manager that accepts images from this machine."""
-    return build_manager_process(cluster, _ALLOW)
+    return enable_topology(manager_process(cluster.folder, url=cluster.state.url, clock=cluster.client.clock), _ALLOW)
 
 
-def rollout_workers(stage: Stage, cluster: Cluster, switches: Switches) -> AsyncIterator[ProcessSpec]:
+async def rollout_workers(stage: Stage, cluster: Cluster, switches: Switches) -> AsyncIterator[ProcessSpec]:
     """A process for the Pod of each plane."""
     place = Workplace(NAMESPACE, stage.home, {"SSL_CERT_FILE": str(switches.authority_file)}, _WORKERS)
-    return build_worker_processes(stage, cluster, place)
+    for plane in place.options:
+        pod = await worker_pod(cluster.client, namespace=NAMESPACE, plane=plane)
+        kubeconfig = stage.home / f"worker-{plane}.kubeconfig"
+        await write_pod_kubeconfig(
+            cluster.folder, pod, namespace=NAMESPACE, url=cluster.state.url, path=kubeconfig, clock=stage.clock
+        )
+        yield place.process(plane, pod, kubeconfig=kubeconfig)

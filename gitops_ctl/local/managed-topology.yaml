@@ -684,7 +684,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: gitops-ctl-device-workers
-  namespace: campus
+  namespace: namespace-placeholder
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
@@ -793,7 +793,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: gitops-ctl-device-workers
-  namespace: campus
+  namespace: namespace-placeholder
   labels:
     app.kubernetes.io/name: gitops-ctl
     app.kubernetes.io/instance: gitops-ctl
@@ -881,6 +881,32 @@ metadata:
   annotations:
     topology.cisco.vk/managed-ledger: 'true'
     helm.sh/resource-policy: keep
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: gitops-ctl-topology-policy
+  namespace: gitops-ctl-system
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/component: topology-policy
+  annotations:
+    topology.cisco.vk/managed-policy: 'true'
+    topology.cisco.vk/admission-policy-prefix: gitops-ctl
+    topology.cisco.vk/app-hosting-service-account: gitops-ctl-app-hosting
+    topology.cisco.vk/network-management-service-account: gitops-ctl-network-management
+    topology.cisco.vk/config-lease-namespace: ''
+    helm.sh/resource-policy: keep
+data:
+  policy.json: "{\n  \"version\": \"v1\",\n  \"appHostingServiceAccountName\": \"gitops-ctl-app-hosting\",\n  \"networkManagementServiceAccountName\":
+    \"gitops-ctl-network-management\",\n  \"fleetSelector\": {\"matchLabels\": {\"topology.cisco.vk/managed\": \"true\"}},\n
+    \ \"requiredTopologyKeys\": [\"topology.cisco.vk/managed\"],\n  \"projectedTopologyKeys\": [],\n  \"globalMaxConcurrentTransfers\":
+    1,\n  \"globalMaxUnavailable\": 1,\n  \"domainMaxConcurrentTransfers\": {\"topology.cisco.vk/managed\": 1},\n  \"domainMaxUnavailable\":
+    {\"topology.cisco.vk/managed\": 1},\n  \"healthFreshnessSeconds\": 300,\n  \"ledgerName\": \"gitops-ctl-topology-ledger\"\n}\n"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -1352,7 +1378,7 @@ spec:
       - key: kubernetes.io/metadata.name
         operator: In
         values:
-        - campus
+        - namespace-placeholder
   validationActions:
   - Deny
 ---
@@ -1454,6 +1480,6 @@ spec:
       - key: kubernetes.io/metadata.name
         operator: In
         values:
-        - campus
+        - namespace-placeholder
   validationActions:
   - Deny

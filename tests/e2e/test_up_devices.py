@@ -1,0 +1,117 @@
+"""`gitops-ctl up --devices`: a repository of this machine configures a simulated switch, as the how-to describes."""
+
+import json
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.local.simulators.iosxe.server import SwitchServer
+from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
+from gitops_ctl.local.state import SystemFolder
+from tests.support.cli import run_cli
+from tests.support.git_repos import RepoBuilder
+from tests.support.processes import processes_of
+from tests.support.product import ADMIN, PLATFORM, make_keys, policy_text
+from tests.support.sync_cluster import until
+
+pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
+
+VLAN_NAMESPACE = "http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"
+DOCUMENTS = """\
+apiVersion: cisco.vk/v1alpha1
+kind: CiscoDevice
+metadata:
+  name: access-1
+  namespace: lab
+  labels: {{topology.cisco.vk/managed: "true"}}
+spec:
+  driver: XE
+  address: {address}
+  netconfPort: {port}
+  physicalIdentity: FOC2401L0AA
+  credentialSecretRef: {{name: login}}
+---
+apiVersion: config.cisco.vk/v1alpha1
+kind: IOSXEConfig
+metadata: {{name: access-1, namespace: lab}}
+spec:
+  deviceRef: {{name: access-1}}
+  driftPolicy: revert
+  source:
+    inline:
+      vlan:
+        vlans: [{{id: 30, name: printers}}]
+"""
+
+
+@pytest.fixture
+async def folder(tmp_path):
+    system = SystemFolder(tmp_path / "system")
+    yield system
+    await run_cli("down", "--purge", "--directory", str(system.path))
+
+
+def run_kubectl(folder, *arguments, text=""):
+    argv = [folder.state().kubectl, f"--kubeconfig={folder.admin_kubeconfig}", "-n", "lab", *arguments]
+    done = subprocess.run(
+        [*argv, f"--cache-dir={folder.path.parent / 'kubectl'}"],
+        input=text,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 0, done.stderr
+    return done.stdout
+
+
+def read_vlan_name(switch):
+    return switch.read().findtext("{*}vlan/{*}vlan-list/{*}name")
+
+
+async def run(folder, *arguments, typed=None):
+    done = await run_cli(*arguments, kubeconfig=folder.admin_kubeconfig, typed=typed)
+    assert done.code == 0, done.err
+    return done
+
+
+async def test_a_switch_gets_its_vlan_and_keeps_it_with_a_new_pod_and_after_a_restart(folder, tmp_path: Path) -> None:
+    switch = SimulatedSwitch("access-1", serial="FOC2401L0AA")
+    directory = ("--directory", str(folder.path))
+    with SwitchServer() as server:
+        endpoint = server.add(switch)
+        keys, repo = make_keys(tmp_path, (PLATFORM, ADMIN)), RepoBuilder(tmp_path / "repo")
+        documents = DOCUMENTS.format(address=endpoint.address, port=endpoint.port)
+        files = {POLICY_PATH: policy_text(keys), "site/access-1.yaml": documents}
+        repo.commit(files, author=f"{ADMIN} <{ADMIN}@example.net>", signer=keys[ADMIN])
+
+        assert (await run(folder, "up", "--devices", "lab", "-o", "json", *directory)).json["devices"] == "lab"
+        login = {key: value.decode() for key, value in server.build_credentials().items()}
+        secret = {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "login"}, "stringData": login}
+        run_kubectl(folder, "create", "-f", "-", text=json.dumps(secret))
+        options = ("--allow-file-url", "-n", "lab", "--path", "site", "--no-install")
+        await run(folder, "bootstrap", repo.url, *options, typed="y\n")
+        await until(lambda: run_kubectl(folder, "get", "gsync/main", "-o", "jsonpath={.status.held}"), timeout_s=60)
+        run_kubectl(folder, "apply", "-f", "-", text=(await run(folder, "rights", "main", "-n", "lab")).out)
+        await run(folder, "reconcile", "gsync/main", "-n", "lab")
+        await until(lambda: read_vlan_name(switch) == "printers", timeout_s=90)
+
+        async def is_ready():
+            return (await run_cli("status", "-n", "lab", kubeconfig=folder.admin_kubeconfig)).code == 0
+
+        await until(is_ready, what="everything is ready")
+
+        (first,) = processes_of(str(folder.devices))
+        run_kubectl(folder, "delete", "pods", "--wait=false", "-l", "app.kubernetes.io/component=network")
+        await until(lambda: processes_of(str(folder.devices)) not in ([], [first]), timeout_s=60)
+        key_file = folder.devices / "lab/worker-network/journal/secret-mask.key"
+        key = key_file.read_bytes()
+        await run(folder, "down", *directory)
+        assert processes_of(str(folder.path)) == []
+
+        switch.edit(f'<vlan><vlan-list xmlns="{VLAN_NAMESPACE}"><id>30</id><name>by-hand</name></vlan-list></vlan>')
+        await run(folder, "up", "--devices", "lab", *directory)
+        await run(folder, "reconcile", "iosxeconfig/access-1", "-n", "lab")
+        await until(lambda: read_vlan_name(switch) == "printers", timeout_s=90)
+        assert key_file.read_bytes() == key
