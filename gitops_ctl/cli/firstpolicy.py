@@ -19,7 +19,7 @@ _HEAD = """\
 # Who may change what in this repository.  A commit is judged by the policy of its parent.
 # Give each person only the roles that they need, and let a second person hold policy-admin before you raise thresholds.
 # Nobody has these verbs until a rule gives them: topology, plan, approve, activate, recover, control, endpoint, policy,
-# and, for device configuration: enforce, cli, secret, unconfirmed, mass-removal, management-change.
+# enforce, cli, secret, unconfirmed, mass-removal, management-change.
 """
 
 

@@ -26,7 +26,8 @@ _CONSENTS: Final = (
 )
 _DRIFT_POLICY: Final = "/spec/driftPolicy"
 _DEVICE_REF: Final = "/spec/deviceRef"
-_CLI: Final = "/spec/cli"
+# An EEM applet runs commands too, `reload` among them.
+_COMMANDS: Final = ("/spec/cli", "/spec/source/inline/eem")
 _SECRET_REFS: Final = "/spec/secretRefs"  # noqa: S105  a JSON pointer
 _LIST_INDEX: Final = re.compile(r"/[0-9]+(?=/|$)")
 
@@ -40,8 +41,8 @@ def find_config_verbs(old: JsonObject | None, new: JsonObject | None) -> Fields:
     verbs: dict[str, tuple[str, ...]] = {}
     if value_at(new, _DRIFT_POLICY) == "revert" and value_at(old, _DRIFT_POLICY) != "revert":
         verbs["enforce"] = (_DRIFT_POLICY,)
-    if _adds_items(old, new, _CLI, identify=canonical_json):
-        verbs["cli"] = (_CLI,)
+    if commands := tuple(field for field in _COMMANDS if _adds_items(old, new, field, identify=canonical_json)):
+        verbs["cli"] = commands
     if _adds_items(old, new, _SECRET_REFS, identify=_identify_secret_ref):
         verbs["secret"] = (_SECRET_REFS,)
     for verb, pointer in _CONSENTS:

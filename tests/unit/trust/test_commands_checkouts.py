@@ -100,7 +100,7 @@ def test_a_first_policy_names_every_verb_that_it_does_not_give(
     assert run(["trust", "init", "--key", "ann=ssh-ann.pub"]) == 0
     text = Path(POLICY_PATH).read_text()
     given = {verb for rule in load_policy(text.encode()).rules for verb in rule.verbs}
-    (named,) = re.findall(r"until a rule gives them: (.*)\.", text)
+    (named,) = re.findall(r"until a rule gives them: (.*)\.", text.replace(",\n#", ","))
     assert set(named.split(", ")) == set(get_args(RuleVerb)) - given
 
 

@@ -50,6 +50,7 @@ CASES = {
     "a new CLI block": (config(), config(cli=[BLOCK]), {"cli"}),
     "a changed CLI block": (config(cli=[BLOCK]), config(cli=[{**BLOCK, "content": "reload"}]), {"cli"}),
     "a malformed CLI block": (config(), config(cli="reload"), {"cli"}),
+    "an EEM applet": (None, config(source={"inline": {"eem": {"applets": [{"name": "a"}]}}}), {"edit", "cli"}),
     "a removed CLI block": (config(cli=[BLOCK]), config(), {"edit"}),
     "a new Secret": (config(), config(secretRefs=[SECRET]), {"secret"}),
     "another key": (config(secretRefs=[SECRET]), config(secretRefs=[{**SECRET, "key": "admin"}]), {"secret"}),
