@@ -116,6 +116,9 @@ def explain_object(  # noqa: PLR0913  each is an option
     if wanted.group_kind != OPERATION:
         facts |= _from_checkout(directory, wanted=wanted, facts=facts, policy_path=policy_path)
     plain = {name: value for name, value in facts.items() if name not in ("commit", "configuration")}
+    if "configuration" in facts:
+        # These describe the object in its Sync, and would be mistaken for the state of the device.
+        plain = {f"sync {name}" if name in ("ready", "drift") else name: value for name, value in plain.items()}
     rows = tuple((name, str(value)) for name, value in plain.items() if value not in ("", None))
     commit = object_at(facts, "commit")
     rows += tuple((name, str(value)) for name, value in _commit_rows(commit))
@@ -136,8 +139,10 @@ def _codes_result(codes: Sequence[ErrorCode]) -> Result:
 
 
 def _as_served(wanted: ObjectId, served: Collection[GroupKind]) -> ObjectId:
-    """With its kind as the server writes it: kubectl takes any case."""
+    """With its kind as the server writes it: as kubectl does, take any case, and no group if the name is unique."""
     alike = [kind for kind in served if str(kind).lower() == str(wanted.group_kind).lower()]
+    if not alike and not wanted.group:
+        alike = [kind for kind in served if kind.kind.lower() == wanted.kind.lower()]
     return wanted._replace(group=alike[0].group, kind=alike[0].kind) if len(alike) == 1 else wanted
 
 

@@ -192,7 +192,7 @@ class _Planner:
         if outcome is not None and outcome.result in ("Applied", "Unchanged"):
             return _Decision("Granted", GrantReason.COMPLETED, consent)
         if outcome is not None and outcome.result == "Blocked":
-            message = f"other devices go first: {outcome.reason}: {outcome.message}"
+            message = f"{outcome.reason}: {outcome.message}"
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
         # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
         if outcome is not None and (_is_granted(config) or (not wave.has_retry_grant and wave.failed[0] is config)):

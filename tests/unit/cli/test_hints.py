@@ -20,9 +20,12 @@ def test_status_lists_the_cause_before_what_waits_for_it(capsys) -> None:
     assert out.index("Namespace/b") < out.index("A/a")
 
 
+SERVED = [GroupKind("", "ConfigMap"), GroupKind("", "Secret"), GroupKind("cisco.vk", "CiscoDevice")]
+
+
 @pytest.mark.parametrize(("given", "meant"), [("configmap/n/a", "ConfigMap/n/a"), ("other/n/a", "other/n/a")])
 def test_explain_takes_a_kind_in_any_case(given: str, meant: str) -> None:
-    assert str(_as_served(ObjectId.parse(given), [GroupKind("", "ConfigMap"), GroupKind("", "Secret")])) == meant
+    assert str(_as_served(ObjectId.parse(given), SERVED)) == meant
 
 
 def test_explain_takes_a_reason_and_lists_the_codes_that_share_one(capsys) -> None:
@@ -51,3 +54,7 @@ def test_no_kubeconfig_names_up_and_its_export_line(tmp_path, monkeypatch, capsy
     monkeypatch.setenv("KUBECONFIG", str(tmp_path / "none"))
     assert run(["status"]) == 1
     assert "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line" in capsys.readouterr().err
+
+
+def test_a_kind_that_only_one_group_has_needs_no_group():
+    assert str(_as_served(ObjectId.parse("ciscodevice/campus/a"), SERVED)) == "CiscoDevice.cisco.vk/campus/a"
