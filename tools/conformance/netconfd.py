@@ -32,7 +32,7 @@ _REMOVE_NATIVE = f'<native xmlns="{NATIVE_NAMESPACE}" xmlns:nc="{BASE_NAMESPACE}
 
 
 class Netconfd:
-    """One server. `endpoint` is for the code under test; `read`, `edit` and `reset` use a session of their own."""
+    """One server. `endpoint` and `credentials` are for the code under test; `read`, `edit` and `reset` use a session of their own."""
 
     def __init__(self, modules: YangModules, target: Literal["candidate", "running"] = "candidate") -> None:
         self.target = target
@@ -112,12 +112,12 @@ class Netconfd:
     def _create_endpoint(self) -> Endpoint:
         for key in ("host", "user"):
             subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self._directory / key], check=True)
-        credentials = {
+        self.credentials = {
             "username": getpass.getuser().encode(),
             "privateKey": (self._directory / "user").read_bytes(),
             "known_hosts": f"[{LOOPBACK}]:{self._port} ".encode() + (self._directory / "host.pub").read_bytes(),
         }
-        return endpoint_of(credentials, name="netconfd", address=LOOPBACK, port=self._port)
+        return endpoint_of(self.credentials, name="netconfd", address=LOOPBACK, port=self._port)
 
     def _start_sshd(self) -> None:
         if os.getuid() == 0:
