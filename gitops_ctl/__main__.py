@@ -1,6 +1,7 @@
 """The program: `gitops-ctl`, and `python -m gitops_ctl`.  It imports nothing before Ctrl-C has an answer."""
 
 import gc
+import io
 import sys
 
 _INTERRUPTED = 130
@@ -8,6 +9,9 @@ _INTERRUPTED = 130
 
 def main() -> None:
     """Run the command line of this process, and end with its exit code."""
+    if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.encoding == "ascii":
+        # A locale without a character set; documents, JSON and XML are UTF-8.
+        sys.stdout.reconfigure(encoding="utf-8")
     try:
         from gitops_ctl.cli.main import run  # noqa: PLC0415 - a tenth of a second, in which somebody may give up
 
