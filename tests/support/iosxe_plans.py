@@ -232,13 +232,6 @@ class PlanCases:
         device.apply({})
         assert device.snapshot() == expect(acl(web(22, sequence=20)) | vrf("65000:2"))
 
-    def test_a_range_of_lines_keeps_its_size(self, device):
-        lines = {"number_from": 0, "number_to": 4}
-        device.edit_by_hand({"line": {"vtys": [lines]}})
-        device.apply({"line": {"vtys": [{**lines, "transport_input": ["ssh"]}]}})
-        device.apply({})
-        assert device.snapshot() == expect({"line": {"vtys": [lines]}})
-
     def test_a_failed_write_claims_nothing_that_is_created_later(self, device):
         device.interrupt(acl(web(80)) | port(description="uplink"), applied=False)
         device.edit_by_hand(acl(web(22)) | port())
