@@ -14,7 +14,7 @@ from tests.contract.random_writes import Draw, comparable
 from tests.contract.widgets import definition
 from tests.doubles.apiserver import FakeApiServer
 
-pytestmark = [pytest.mark.contract, pytest.mark.cluster, pytest.mark.property]
+pytestmark = [pytest.mark.contract, pytest.mark.cluster, pytest.mark.property, pytest.mark.needs("newest")]
 
 STEPS = 60
 STEPS_OF_ONE_NAME = 20
@@ -23,7 +23,7 @@ STEPS_OF_ONE_NAME = 20
 @pytest.fixture
 def handle(request: pytest.FixtureRequest) -> Any:
     """Asked for before a loop runs: the control plane is started by one of its own."""
-    return request.getfixturevalue("control_plane")
+    return request.getfixturevalue("newest_control_plane")
 
 
 @pytest.fixture
