@@ -4,6 +4,7 @@ Out of scope: what Go really does (the cluster tests use what it built).
 """
 
 import asyncio
+import fcntl
 import json
 import os
 import signal
@@ -205,16 +206,18 @@ def test_programs_report_the_pinned_version() -> None:
     assert ETCD.linker_flags == "-s -w"
 
 
-async def test_a_damaged_progress_file_does_not_stop_who_waits(go: FakeGo, tmp_path: Path) -> None:
-    go.hold.touch()
-    first = asyncio.create_task(Builder(progress=Shown()).programs((ETCD,)))
-    await _until(lambda: go.built == ["etcd"])
-    (build.peers_cache() / "progress").write_text(json.dumps({"not": "a list"})[:5])
+async def test_a_damaged_progress_file_does_not_stop_who_waits(go: FakeGo) -> None:
+    cache = build.peers_cache()
+    cache.mkdir(parents=True, exist_ok=True)
+    (cache / "progress").write_text(json.dumps({"not": "a list"})[:5])
     shown = Shown()
-    second = asyncio.create_task(Builder(progress=shown).programs((ETCD,)))
-    await _until(lambda: "waiting for another process: starting" in shown.texts)
-    go.hold.unlink()
-    await asyncio.gather(first, second)
+    # The test holds the lock itself: a real builder would overwrite the damaged file.
+    with (cache / "lock").open("ab") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        waiting = asyncio.create_task(Builder(progress=shown).programs((ETCD,)))
+        await _until(lambda: "waiting for another process: starting" in shown.texts)
+    await waiting
+    assert go.built == ["etcd"]
 
 
 async def _until(condition: object) -> None:
