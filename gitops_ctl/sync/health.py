@@ -10,7 +10,7 @@ from typing import Final
 
 from gitops_ctl.core.clock import from_rfc3339
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
-from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, bool_at, int_at, object_at, objects_at, text_at
 from gitops_ctl.sync.model import CURRENT, Health, HealthStatus
 
 NEW_RESOURCE_S: Final = 30.0
@@ -18,6 +18,11 @@ NEW_RESOURCE_S: Final = 30.0
 
 UNSCHEDULABLE_S: Final = 15.0
 """How long a Pod may be unschedulable before it counts as failed."""
+
+OUTDATED: Final = Health(HealthStatus.IN_PROGRESS, "its newest generation is not observed yet")
+
+_POD: Final = GroupKind("", "Pod")
+_MAX_DIGITS: Final = 20
 
 Rule = Callable[[JsonObject], Health]
 
@@ -40,12 +45,12 @@ def health_of(tree: JsonObject) -> Health:
     metadata = object_at(tree, "metadata")
     if "deletionTimestamp" in metadata:
         return Health(HealthStatus.TERMINATING, "is being deleted")
-    status = object_at(tree, "status")
-    observed = status.get("observedGeneration")
-    if isinstance(observed, int) and observed != int_at(metadata, "generation"):
-        return _in_progress("its newest generation is not observed yet")
-    conditions = {text_at(item, "type"): item for item in objects_at(status, "conditions")}
+    if is_status_outdated(tree):
+        return OUTDATED
+    conditions = _conditions(tree)
     for name in conditions:
+        if _describes_older_spec(conditions[name], tree):
+            continue
         if name == "Reconciling" and _true(conditions, name):
             return _in_progress(_text(conditions, name))
         if name == "Stalled" and _true(conditions, name):
@@ -55,6 +60,27 @@ def health_of(tree: JsonObject) -> Health:
     if rule is not None:
         return rule(tree)
     return _generic(tree, kind, conditions)
+
+
+def is_status_outdated(tree: JsonObject) -> bool:
+    """Whether the status describes an older spec.
+
+    Controllers say so in `status.observedGeneration`, on the Ready condition (cert-manager), or on all of their conditions (Gateway API).
+    """
+    if _describes_older_spec(object_at(tree, "status"), tree):
+        return True
+    if GroupVersionKind.of(tree).group_kind == _POD:  # a finished Pod keeps the conditions of its last run
+        return False
+    conditions = _conditions(tree)
+    deciding = [conditions["Ready"]] if "Ready" in conditions else list(conditions.values())
+    return bool(deciding) and all(_describes_older_spec(condition, tree) for condition in deciding)
+
+
+def _describes_older_spec(part: JsonObject, tree: JsonObject) -> bool:
+    observed, generation = part.get("observedGeneration"), int_at(tree, "metadata", "generation")
+    if isinstance(observed, str):  # Argo Rollouts writes the number as a string
+        return observed.isdecimal() and len(observed) < _MAX_DIGITS and int(observed) < generation
+    return isinstance(observed, int) and generation not in (0, observed)
 
 
 def generic_health(tree: JsonObject) -> Health:
@@ -115,6 +141,8 @@ def _first_unmet(*checks: tuple[bool, str]) -> Health:
 
 
 def _deployment(tree: JsonObject) -> Health:
+    if bool_at(tree, "spec", "paused"):  # as a suspended Job: its spec asks that nothing is rolled out
+        return CURRENT
     conditions = _conditions(tree)
     if text_at(conditions.get("Progressing", {}), "reason") == "ProgressDeadlineExceeded":
         return _failed(_text(conditions, "Progressing"))
@@ -166,10 +194,11 @@ def _daemon_set(tree: JsonObject) -> Health:
     wanted = int_at(status, "desiredNumberScheduled")
     current, updated = int_at(status, "currentNumberScheduled"), int_at(status, "updatedNumberScheduled")
     available, ready = int_at(status, "numberAvailable"), int_at(status, "numberReady")
+    replaces_nothing = text_at(tree, "spec", "updateStrategy", "type") == "OnDelete"
     return _first_unmet(
         ("observedGeneration" in status and int_at(tree, "metadata", "generation") > 0, "is not observed yet"),
         (current >= wanted, f"{current} of {wanted} pods scheduled"),
-        (updated >= wanted, f"{updated} of {wanted} pods updated"),
+        (updated >= wanted or replaces_nothing, f"{updated} of {wanted} pods updated"),
         (available >= wanted, f"{available} of {wanted} pods available"),
         (ready >= wanted, f"{ready} of {wanted} pods ready"),
     )
@@ -264,7 +293,7 @@ for _kind, _rule in (
     (GroupKind("apps", "StatefulSet"), _stateful_set),
     (GroupKind("apps", "DaemonSet"), _daemon_set),
     (GroupKind("apps", "ReplicaSet"), _replica_set),
-    (GroupKind("", "Pod"), _pod),
+    (_POD, _pod),
     (GroupKind("batch", "Job"), _job),
     (GroupKind("", "PersistentVolumeClaim"), _volume_claim),
     (GroupKind("", "Service"), _service),

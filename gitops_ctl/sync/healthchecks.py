@@ -12,7 +12,7 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.conditions import ConditionGuard
 from gitops_ctl.documents.expressions import EvaluationError, compile_condition
-from gitops_ctl.sync.health import health_of
+from gitops_ctl.sync.health import OUTDATED, health_of, is_status_outdated
 from gitops_ctl.sync.model import CURRENT, Health, HealthStatus
 
 
@@ -32,6 +32,8 @@ class Check:
         plain = health_of(tree)
         if plain.status is HealthStatus.TERMINATING or self.current is None:
             return plain
+        if is_status_outdated(tree):
+            return OUTDATED
         asked = [
             (text, verdict)
             for text, verdict in (

@@ -49,6 +49,7 @@ class Memory:
         notes: what differs in a drifted object, for a version of it.
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
         unlisted_s: since when each entry is without a document, on the boot clock.
+        unhealthy_since_s: since when each object is waited for, on the boot clock.
         waits: the last pass left objects that are not healthy yet.
         minds_others: the last pass depended on what other Syncs ask for.
         done: key of the last pass that came to its end; `due_s` is when it wants to look again.
@@ -72,7 +73,7 @@ class Memory:
     permitted: frozenset[tuple[ObjectId, str]] = frozenset()
     unlisted_s: dict[ObjectId, float] = field(default_factory=dict)
     wait_key: tuple[object, ...] = ()
-    wait_since_s: float = 0.0
+    unhealthy_since_s: dict[ObjectId, float] = field(default_factory=dict)
     waits: bool = False
     minds_others: bool = False
     done: tuple[object, ...] = ()

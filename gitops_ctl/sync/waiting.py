@@ -5,7 +5,7 @@ an old one (H01).  Objects with an expression, and objects of others, are read b
 """
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -18,7 +18,7 @@ from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.sync.converge import Pass
 from gitops_ctl.sync.health import health_of
 from gitops_ctl.sync.healthchecks import Check, Checks, compile_checks
-from gitops_ctl.sync.model import UNSEEN, Health, HealthStatus, Mode, Unseen, View
+from gitops_ctl.sync.model import UNSEEN, Health, HealthStatus, Mode, Unseen, View, Why
 
 POLL_S: Final = 2.0
 """How often an object that no informer shows is read while it is waited for."""
@@ -49,7 +49,8 @@ async def judge_health(run: Pass, sync: Sync, *, made_from: tuple[object, ...]) 
     checks = compile_checks(sync.spec.health_checks, namespace=sync.spec.target_namespace or sync.metadata.namespace)
     memory = run.memory
     if memory.wait_key != made_from:
-        memory.wait_key, memory.wait_since_s = made_from, run.now_s
+        memory.wait_key = made_from
+        memory.unhealthy_since_s.clear()
         memory.judged.clear()
     now_s = run.target.clock.wall().timestamp()
     for item in _asked_for(run, sync, checks):
@@ -61,7 +62,12 @@ async def judge_health(run: Pass, sync: Sync, *, made_from: tuple[object, ...]) 
             result.waiting[item] = health.message or status.value
             if health.turns is not None:
                 result.sooner(max(0.0, health.turns[1] - now_s))
-    _limit(result, left_s=memory.wait_since_s + to_seconds(sync.spec.timeout) - run.now_s)
+    for applied in run.applied:
+        if applied.action.why is Why.MISSING:  # a new object of the same name
+            memory.unhealthy_since_s.pop(applied.id, None)
+    memory.unhealthy_since_s = apply_timeout(
+        result, memory.unhealthy_since_s, now_s=run.now_s, timeout_s=to_seconds(sync.spec.timeout)
+    )
     return result
 
 
@@ -74,13 +80,20 @@ def _asked_for(run: Pass, sync: Sync, checks: Checks) -> Iterable[ObjectId]:
     return sorted({*every, *by_kind, *checks.named} - set(run.held))
 
 
-def _limit(result: Waiting, *, left_s: float) -> None:
-    if result.waiting and left_s <= 0:
-        late = {item: f"not healthy in time: {text}" for item, text in result.waiting.items()}
-        result.failed.update(late)
-        result.waiting = {}
-    elif result.waiting:
-        result.sooner(left_s)
+def apply_timeout(
+    result: Waiting, since_s: Mapping[ObjectId, float], *, now_s: float, timeout_s: float
+) -> dict[ObjectId, float]:
+    """Fail the objects that were waited for too long, and return since when each one is unhealthy.
+
+    Each object gets the whole timeout, counted from when it stopped being healthy.
+    """
+    unhealthy = {item: since_s.get(item, now_s) for item in result.waiting}
+    for item, began_s in unhealthy.items():
+        if (left_s := began_s + timeout_s - now_s) > 0:
+            result.sooner(left_s)
+        else:
+            result.failed[item] = f"not healthy in time: {result.waiting.pop(item)}"
+    return unhealthy
 
 
 async def _health(run: Pass, item: ObjectId, check: Check | None, result: Waiting) -> Health:

@@ -5,9 +5,10 @@ from typing import Any
 import pytest
 
 from gitops_ctl.core.clock import from_rfc3339
-from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.sync.health import health_of, register_health
 from gitops_ctl.sync.model import CURRENT, HealthStatus
+from gitops_ctl.sync.waiting import Waiting, apply_timeout
 
 BORN = "2026-11-30T08:00:00Z"
 
@@ -31,6 +32,12 @@ def on(**conditions: str) -> list[dict[str, str]]:
     ]
 
 
+def of_generation_two(**observed: int) -> dict[str, Any]:
+    conditions = [{"type": name, "status": "True", "observedGeneration": number} for name, number in observed.items()]
+    return an("a.example/v1/W", generation=2, status={"conditions": conditions})
+
+
+ON_DELETE = {"updateStrategy": {"type": "OnDelete"}}
 DONE = {"observedGeneration": 1, "replicas": 2, "updatedReplicas": 2, "availableReplicas": 2, "readyReplicas": 2}
 ROLLED_OUT = on(Progressing="True/NewReplicaSetAvailable", Available="True")
 SET_DONE = {**DONE, "currentReplicas": 2, "currentRevision": "r", "updateRevision": "r"}
@@ -51,6 +58,22 @@ CASES: list[tuple[str, dict[str, Any], str]] = [
     ("stalled", an("a.example/v1/W", status={"conditions": on(Stalled="True")}), "Failed"),
     ("ready", an("a.example/v1/W", status={"conditions": on(Ready="True")}), "Current"),
     ("not ready", an("a.example/v1/W", status={"conditions": on(Ready="False/Waits")}), "InProgress"),
+    ("generation as a string", an("a.example/v1/W", generation=2, status={"observedGeneration": "1"}), "InProgress"),
+    ("ready of an older spec", of_generation_two(Ready=1), "InProgress"),
+    ("ready beside an old condition", of_generation_two(Ready=2, Issuing=1), "Current"),
+    ("stalled by an older spec", of_generation_two(Ready=2, Stalled=1), "Current"),
+    ("all conditions of an older spec", of_generation_two(Accepted=1, Programmed=1), "InProgress"),
+    ("paused deployment", an("apps/v1/Deployment", spec={"paused": True}), "Current"),
+    (
+        "daemon set whose old pods stay",
+        an("apps/v1/DaemonSet", spec=ON_DELETE, status={**DAEMON, "updatedNumberScheduled": 0}),
+        "Current",
+    ),
+    (
+        "daemon set whose old pods are not ready",
+        an("apps/v1/DaemonSet", spec=ON_DELETE, status={**DAEMON, "numberReady": 0}),
+        "InProgress",
+    ),
     ("no known condition", an("a.example/v1/W", status={"phase": "x"}), "Current"),
     ("new custom resource", an("a.example/v1/W", creationTimestamp=BORN), "InProgress"),
     ("config map", an("v1/ConfigMap"), "Current"),
@@ -169,6 +192,14 @@ def test_an_unschedulable_pod_fails_after_fifteen_seconds() -> None:
     since_s = from_rfc3339(BORN).timestamp()
     assert health.at(since_s + 14) is HealthStatus.IN_PROGRESS
     assert health.at(since_s + 15) is HealthStatus.FAILED
+
+
+def test_the_timeout_runs_for_each_object_from_when_it_became_unhealthy() -> None:
+    old, repaired, healed = (ObjectId("apps", "Deployment", "team", name) for name in ("old", "repaired", "healed"))
+    result = Waiting(waiting={old: "", repaired: ""})
+    since_s = apply_timeout(result, {old: 0.0, healed: 0.0}, now_s=1000.0, timeout_s=300.0)
+    assert (list(result.failed), list(result.waiting), result.again_s) == ([old], [repaired], 300.0)
+    assert since_s == {old: 0.0, repaired: 1000.0}
 
 
 def test_a_kind_has_at_most_one_rule() -> None:
