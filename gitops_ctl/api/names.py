@@ -124,6 +124,7 @@ FIELD_MANAGER_CNI_WORKER: Final = "gitops-ctl-cni-worker"
 """Manager of what the cluster worker writes."""
 
 SYSTEM_NAMESPACE: Final = "gitops-ctl-system"
+MANAGER_LEASE: Final = "gitops-ctl-manager"
 """Where the manager runs unless the chart is told otherwise."""
 
 POLICY_PATH: Final = ".gitops-ctl/trust.yaml"

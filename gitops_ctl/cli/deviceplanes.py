@@ -115,6 +115,7 @@ class NetworkWorker:
             )
         )
         metrics.count_configs = self.configs.count_phases
+        metrics.controllers.instrument("iosxeconfig", self.configs.queue)
 
     async def run(self) -> None:
         """Run both until `stop`; if one fails, end the other."""

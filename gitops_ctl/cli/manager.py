@@ -19,7 +19,7 @@ import click
 
 import gitops_ctl.cli.rollout.rules
 import gitops_ctl.cni.holds  # noqa: F401 - what may hold a TalosCluster
-from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.api.names import MANAGER_LEASE, SYSTEM_NAMESPACE
 from gitops_ctl.cli.definitions import require_definitions
 from gitops_ctl.cli.deviceoptions import device_options
 from gitops_ctl.cli.iosxe.wiring import build_config_controller
@@ -75,8 +75,6 @@ from gitops_ctl.telemetry.metrics import Metrics
 from gitops_ctl.topology.options import Options as DeviceOptions
 from gitops_ctl.topology.room import TopologyRoom
 from gitops_ctl.trust.provenance import AcceptedRevisions
-
-LEASE_NAME = "gitops-ctl-manager"
 
 _CYCLE_SEARCH = (50_000, 20, 20)
 """Objects that are made between two searches for cycles, and how often the older ones are searched too."""
@@ -191,7 +189,7 @@ async def run_manager(settings: Settings) -> int:
     # The Lease has a client of its own: that of the rooms writes only while the Lease is held.
     unguarded = KubeClient(config, component="lease")
     leader = Leader(
-        unguarded, namespace=settings.namespace, name=LEASE_NAME, identity=settings.identity, timing=settings.lease
+        unguarded, namespace=settings.namespace, name=MANAGER_LEASE, identity=settings.identity, timing=settings.lease
     )
     async with KubeClient(config, component="manager", require=leader.require) as client:
         await unless_asked(asked, step=require_definitions(client))
@@ -430,6 +428,9 @@ def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: Kube
             **({"iosxesoftwarerollout": rooms.rollouts.queue} if rooms.rollouts is not None else {}),
             **({"iosxeconfig": rooms.configs.queue} if rooms.configs is not None else {}),
         }
+        for name, queue in queues.items():
+            metrics.controllers.instrument(name, queue)
+        metrics.leading.labels(MANAGER_LEASE).set_function(leader.leading.is_set)
         if rooms.devices is not None:
             metrics.projections.read = rooms.devices.passes
         if rooms.scheduling is not None:
@@ -439,9 +440,7 @@ def _endpoints(settings: Settings, *, leader: Leader, rooms: Rooms, client: Kube
         if rooms.configs is not None:
             measure_configs(metrics, rooms.configs)
         apps["metrics"] = (
-            metrics_app(
-                metrics, refresh=refresher(metrics, queues=queues, syncs=rooms.syncs.syncs, drains=rooms.drains)
-            ),
+            metrics_app(metrics, refresh=refresher(metrics, syncs=rooms.syncs.syncs, drains=rooms.drains)),
             settings.metrics,
         )
     if settings.webhook:

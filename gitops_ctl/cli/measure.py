@@ -1,4 +1,4 @@
-"""What the manager measures about itself: queues, Syncs and objects from its caches, and how long Git servers take."""
+"""What the manager measures about itself: Syncs and objects from its caches, and how long Git servers take."""
 
 from collections import Counter
 from collections.abc import Awaitable, Callable, Mapping
@@ -9,12 +9,10 @@ from typing import TypeVar
 from gitops_ctl.api.sync import Counts
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.forge.desk import Git
 from gitops_ctl.git.pushing import Pushed, PushRequest
 from gitops_ctl.git.transport import Fetched, FetchRequest, RemoteTip
 from gitops_ctl.iosxe.controller import ConfigController
-from gitops_ctl.kube.asyncqueue import AsyncQueue
 from gitops_ctl.rollout.controller import RolloutController
 from gitops_ctl.scheduling.room import SchedulingRoom
 from gitops_ctl.sync.world import Syncs
@@ -65,19 +63,12 @@ class MeasuredGit:
 def refresher(
     metrics: Metrics,
     *,
-    queues: Mapping[str, AsyncQueue[NamespacedName]],
     syncs: Syncs,
     drains: Callable[[], Mapping[str, float | None]] = dict,
 ) -> Callable[[], None]:
     """Sets every gauge from what the manager holds in memory; `drains` gives the age in seconds of each drain."""
 
     def refresh() -> None:
-        for name, queue in queues.items():
-            gauges = queue.gauges()
-            depth = sum(value for key, value in gauges.items() if key.startswith("depth_"))
-            metrics.queue_depth.labels(name).set(depth)
-            metrics.queue_unfinished_seconds.labels(name).set(gauges["unfinished_work_seconds"])
-            metrics.queue_longest_seconds.labels(name).set(gauges["longest_running_processor_seconds"])
         _count_syncs(metrics, syncs)
         ages = drains()
         metrics.drains.set(len(ages))

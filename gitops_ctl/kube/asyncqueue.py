@@ -23,13 +23,14 @@ class AsyncQueue(Generic[K]):
     """One queue on one event loop.
 
     `observe` gets controller-runtime's names without their prefix: `adds_total` and `retries_total` count,
-    `queue_duration_seconds` and `work_duration_seconds` are seconds of one key.
+    `queue_duration_seconds` and `work_duration_seconds` are seconds of one key. The controller adds one `reconcile_<result>`
+    for each reconcile.
     """
 
     def __init__(self, queue: WorkQueue[K], *, clock: Clock, observe: Observe = lambda _name, _value: None) -> None:
         self._queue = queue
         self.clock = clock
-        self._observe = observe
+        self.observe = observe
         self._waiting: list[asyncio.Future[None]] = []
         self._urgent: dict[K, asyncio.Event] = {}
         self._began_s: dict[K, float] = {}
@@ -38,7 +39,7 @@ class AsyncQueue(Generic[K]):
     def add(self, key: K, *, lane: Lane = Lane.FRESH, urgent: bool = False) -> None:
         """Run `key` as soon as a worker is free; `urgent` also wakes the pass of `key` that waits now."""
         self._queue.add(key, now_s=self.clock.boot_s(), lane=lane)
-        self._observe("adds_total", 1.0)
+        self.observe("adds_total", 1.0)
         if urgent and (event := self._urgent.get(key)) is not None:
             event.set()
         self._wake()
@@ -50,7 +51,7 @@ class AsyncQueue(Generic[K]):
 
     def fail(self, key: K, *, at_least_s: float = 0.0) -> float:
         """Run `key` again after its back-off; returns the seconds until then."""
-        self._observe("retries_total", 1.0)
+        self.observe("retries_total", 1.0)
         delay_s = self._queue.fail(key, now_s=self.clock.boot_s(), at_least_s=at_least_s)
         self._wake()
         return delay_s
@@ -74,7 +75,7 @@ class AsyncQueue(Generic[K]):
             if (key := self._queue.take(now_s=now_s)) is not None:
                 self._urgent[key] = asyncio.Event()
                 self._began_s[key] = now_s
-                self._observe("queue_duration_seconds", self._queue.waited_s)
+                self.observe("queue_duration_seconds", self._queue.waited_s)
                 return key
             await self._wait(self._queue.next_due_s, now_s)
         raise QueueClosed
@@ -83,7 +84,7 @@ class AsyncQueue(Generic[K]):
         """The pass of `key` is over."""
         now_s = self.clock.boot_s()
         del self._urgent[key]
-        self._observe("work_duration_seconds", now_s - self._began_s.pop(key))
+        self.observe("work_duration_seconds", now_s - self._began_s.pop(key))
         self._queue.done(key, now_s=now_s)
         self._wake()
 
@@ -114,12 +115,13 @@ class AsyncQueue(Generic[K]):
         self._wake()
 
     def gauges(self) -> dict[str, float]:
-        """`depth_<lane>`, `unfinished_work_seconds` and `longest_running_processor_seconds`, now."""
+        """`depth_<lane>`, `active_workers`, `unfinished_work_seconds` and `longest_running_processor_seconds`, now."""
         now_s = self.clock.boot_s()
         running = [now_s - began_s for began_s in self._began_s.values()]
         depths = {f"depth_{lane.name.lower()}": float(self._queue.depth(lane)) for lane in Lane}
         return {
             **depths,
+            "active_workers": len(running),
             "unfinished_work_seconds": sum(running),
             "longest_running_processor_seconds": max(running, default=0.0),
         }

@@ -8,7 +8,6 @@ revision changes, bugs of ours slowly and with a traceback.  It is cancelled: on
 
 import asyncio
 import sys
-from collections import Counter
 from collections.abc import Awaitable, Callable, Hashable
 from contextlib import suppress
 from dataclasses import dataclass
@@ -44,7 +43,7 @@ class Pace:
 
 
 class Controller(Generic[K]):
-    """Some workers on one queue.  `counts` has passes by how they ended, for metrics."""
+    """Some workers on one queue."""
 
     def __init__(
         self,
@@ -58,7 +57,6 @@ class Controller(Generic[K]):
         """`workers` is the number that the queue's tenant shares are counted from, too."""
         self.name = name
         self.queue = queue
-        self.counts: Counter[str] = Counter()
         self._reconcile = reconcile
         self._workers = workers
         self._pace = pace or Pace()
@@ -116,35 +114,38 @@ class Controller(Generic[K]):
         except GitopsError as error:
             self._failed(key, error)
         except Exception:  # a bug in one pass must not end the other keys
-            self.counts["bug"] += 1
+            self._count("bug")
             log.exception("reconcile failed", controller=self.name, key=str(key))
             self.queue.fail(key, at_least_s=self._pace.bug_s)
         else:
-            self.counts["done"] += 1
+            self._count("done" if again_s is None else "requeue_after")
             self.queue.forget(key)
             if again_s is not None:
                 self.queue.add_after(key, again_s)
         finally:
             self.queue.done(key)
 
+    def _count(self, result: str) -> None:
+        self.queue.observe(f"reconcile_{result}", 1.0)
+
     def _failed(self, key: K, error: GitopsError) -> None:
         match error:
             case TransientError():
-                self.counts["transient"] += 1
+                self._count("transient")
                 self.queue.fail(key, at_least_s=error.retry_after_s or 0.0)
             case Conflict():
-                self.counts["conflict"] += 1
+                self._count("conflict")
                 self.queue.fail(key)
             case BlockedError():
-                self.counts["blocked"] += 1
+                self._count("blocked")
                 self.queue.add_after(key, self._pace.blocked_s)
             case TerminalError():
-                self.counts["terminal"] += 1
+                self._count("terminal")
                 self.queue.forget(key)
                 if self._pace.terminal_s is not None:
                     self.queue.add_after(key, self._pace.terminal_s)
             case _:
-                self.counts["bug"] += 1
+                self._count("bug")
                 log.error("reconcile failed", controller=self.name, key=str(key), exc_info=error)
                 self.queue.fail(key, at_least_s=self._pace.bug_s)
         text = redact_text(f"{error.subject}: {error.message}")

@@ -5,7 +5,8 @@ from typing import Final
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
 
-from gitops_ctl.telemetry.metrics import SECONDS, Requests
+from gitops_ctl.telemetry.controllermetrics import SECONDS, ControllerMetrics
+from gitops_ctl.telemetry.metrics import Requests
 
 DEVICE_STATES: Final = ("loaded", "unusable", "unseen")
 
@@ -18,6 +19,7 @@ class DeviceMetrics:
         self.count_configs: Callable[[], Mapping[str, int]] = dict
         self.registry = CollectorRegistry()
         self.registry.register(Requests(requests))
+        self.controllers = ControllerMetrics(self.registry)
         self.devices = Gauge(
             "gitops_ctl_device_worker_devices",
             "CiscoDevices of the namespace, by whether their Secrets are loaded and usable.",

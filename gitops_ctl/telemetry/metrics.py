@@ -6,13 +6,12 @@ they are read, from caches; the requests are those that the client counts itself
 
 from collections.abc import Callable, Iterator, Mapping
 from functools import partial
-from typing import Final
 
 from prometheus_client import CollectorRegistry, Gauge, Histogram, generate_latest
 from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-SECONDS: Final = (0.005, 0.025, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 300)
+from gitops_ctl.telemetry.controllermetrics import SECONDS, ControllerMetrics
 
 
 class Metrics:
@@ -23,15 +22,8 @@ class Metrics:
         self.registry = CollectorRegistry()
         self.registry.register(Requests(requests))
         gauge = partial(Gauge, registry=self.registry)
-        self.queue_depth = gauge("workqueue_depth", "Keys that are due.", ["name"])
-        self.queue_unfinished_seconds = gauge(
-            "workqueue_unfinished_work_seconds", "Time that the passes at work have taken so far.", ["name"]
-        )
-        self.queue_longest_seconds = gauge(
-            "workqueue_longest_running_processor_seconds",
-            "Time that the longest pass at work has taken so far.",
-            ["name"],
-        )
+        self.controllers = ControllerMetrics(self.registry)
+        self.leading = gauge("leader_election_master_status", "1 while this replica holds the Lease.", ["name"])
         self.syncs = Gauge(
             "gitops_ctl_syncs", "Syncs by the status of their Ready condition.", ["ready"], registry=self.registry
         )

@@ -5,7 +5,8 @@ from typing import Final
 
 from prometheus_client import CollectorRegistry, Counter, Gauge, Histogram, generate_latest
 
-from gitops_ctl.telemetry.metrics import SECONDS, Requests
+from gitops_ctl.telemetry.controllermetrics import SECONDS
+from gitops_ctl.telemetry.metrics import Requests
 
 MACHINE_STATES: Final = ("reachable", "unreachable", "unseen")
 

@@ -16,7 +16,9 @@ async def test_metrics_show_requests_queues_syncs_and_objects(world: Product) ->
     assert world.rooms is not None
     syncs, sources = world.rooms.syncs, world.rooms.sources
     metrics = Metrics(requests=lambda: world.manager.calls)
-    refresh = refresher(metrics, queues={"gitsource": sources.queue, "sync": syncs.queue}, syncs=syncs.syncs)
+    metrics.controllers.instrument("gitsource", sources.queue)
+    metrics.controllers.instrument("sync", syncs.queue)
+    refresh = refresher(metrics, syncs=syncs.syncs)
     world.push({"site/broken.yaml": config_map("broken").replace('"1"', "1")})
     async with Endpoints({"metrics": (metrics_app(metrics, refresh=refresh), "127.0.0.1:0")}) as served:
         async with aiohttp.ClientSession() as session:
@@ -36,4 +38,5 @@ async def test_metrics_show_requests_queues_syncs_and_objects(world: Product) ->
     assert found['gitops_ctl_syncs{ready="True"}'] == 0.0
     assert found['gitops_ctl_objects{state="applied"}'] == 1.0
     assert found['workqueue_depth{name="sync"}'] == 0.0
+    assert found['workqueue_adds_total{name="sync"}'] >= 1.0
     assert {'workqueue_depth{name="gitsource"}', 'workqueue_unfinished_work_seconds{name="sync"}'} <= found.keys()

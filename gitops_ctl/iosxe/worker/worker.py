@@ -52,7 +52,7 @@ class ConfigController:
         )
         self._informer.cache.add_index(_DEVICE_INDEX, lambda _key, config: (config.device,))
         self._informer.add_handler(self._handle_change)
-        self._queue: AsyncQueue[NamespacedName] = AsyncQueue(
+        self.queue: AsyncQueue[NamespacedName] = AsyncQueue(
             WorkQueue(workers=MAX_CONCURRENT_RECONCILES, draw=equipment.client.draw), clock=equipment.clock
         )
 
@@ -69,7 +69,7 @@ class ConfigController:
         reconciler = ConfigReconciler(self._deps, planning, list_sibling_keys=self._list_sibling_keys)
         controller = Controller(
             "iosxeconfig",
-            self._queue,
+            self.queue,
             reconciler.reconcile,
             workers=MAX_CONCURRENT_RECONCILES,
             pace=Pace(blocked_s=poll_s, terminal_s=20 * poll_s),
@@ -85,16 +85,16 @@ class ConfigController:
 
     def stop(self) -> None:
         """Start no new reconcile, and end once the running ones are over."""
-        self._queue.close()
+        self.queue.close()
 
     def _handle_change(self, change: Change[CachedConfig]) -> None:
         old, new = change.values
         if old is None and new is not None and new.is_current:
             # After a restart, unfinished work comes first and routine checks are spread out.
             equipment = self._deps.equipment
-            self._queue.add_after(change.key, equipment.intervals.spread_s * equipment.client.draw())
+            self.queue.add_after(change.key, equipment.intervals.spread_s * equipment.client.draw())
         elif old is None or new is None or old.inputs != new.inputs:
-            self._queue.add(change.key)
+            self.queue.add(change.key)
 
     def _list_sibling_keys(self, key: NamespacedName, device: str) -> frozenset[str]:
         """Return the top-level keys that other objects declare for this device."""

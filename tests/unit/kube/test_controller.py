@@ -11,6 +11,7 @@ from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, Internal
 from gitops_ctl.kube.asyncqueue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.controller import Controller, Pace
 from gitops_ctl.kube.workqueue import Lane, WorkQueue
+from gitops_ctl.telemetry.metrics import Metrics
 from tests.support.kube_clock import SteppedClock
 from tests.support.kube_informer import until
 
@@ -117,8 +118,9 @@ async def test_H01_an_urgent_add_ends_the_wait_of_the_pass_that_runs() -> None:
         if not cut_short:
             cut_short.append(await queue.pause(key, 3600))
 
-    queue = a_queue(clock)
-    async with running(reconcile, queue) as controller:
+    queue, measured = a_queue(clock), []
+    queue.observe = lambda name, _value: measured.append(name)
+    async with running(reconcile, queue):
         queue.add("a")
         await clock.advance(10)
         queue.add("a")
@@ -127,7 +129,7 @@ async def test_H01_an_urgent_add_ends_the_wait_of_the_pass_that_runs() -> None:
         queue.add("a", urgent=True)
         await clock.advance(0)
         assert cut_short == [True]
-        assert controller.counts["done"] == 2
+        assert measured.count("reconcile_done") == 2
 
 
 async def test_a_wait_that_nothing_interrupts_takes_its_time() -> None:
@@ -212,6 +214,38 @@ async def test_the_queue_measures_under_the_usual_names() -> None:
     assert queue.gauges()["longest_running_processor_seconds"] == 3
     queue.done(key)
     assert told == [("adds_total", 1), ("queue_duration_seconds", 2), ("work_duration_seconds", 3)]
+
+
+async def test_results_and_durations_are_exported_under_controller_runtimes_names() -> None:
+    clock, metrics = SteppedClock(), Metrics()
+    errors = {
+        "away": Unavailable("away"),
+        "refused": Refused("refused"),
+        "bug": KeyError("bug"),
+        "race": Conflict("race"),
+    }
+
+    async def reconcile(key: str) -> float | None:
+        if key in errors:
+            raise errors[key]
+        return 60.0 if key == "later" else None
+
+    queue = a_queue(clock)
+    metrics.controllers.instrument("test", queue)
+    read = metrics.registry.get_sample_value
+    assert read("controller_runtime_reconcile_errors_total", {"controller": "test"}) == 0
+    async with running(reconcile, queue):
+        for key in ("fine", "later", *errors):
+            queue.add(key)
+        await until(lambda: read("workqueue_work_duration_seconds_count", {"name": "test"}) == 6)
+    results = {"success": 1, "requeue_after": 1, "requeue": 1, "error": 3}
+    for result, count in results.items():
+        assert read("controller_runtime_reconcile_total", {"controller": "test", "result": result}) == count
+    totals = {"reconcile_errors_total": 3, "terminal_reconcile_errors_total": 1, "reconcile_panics_total": 1}
+    for name, count in {**totals, "reconcile_time_seconds_count": 6, "active_workers": 0}.items():
+        assert read(f"controller_runtime_{name}", {"controller": "test"}) == count
+    for name, count in {"adds_total": 6, "retries_total": 3, "queue_duration_seconds_count": 6}.items():
+        assert read(f"workqueue_{name}", {"name": "test"}) == count
 
 
 def test_every_error_of_ours_has_a_place_in_the_table() -> None:
