@@ -51,14 +51,15 @@ def resume(*, what: str, kubeconfig: Path | None, context: str | None, namespace
 @cluster_options
 def reconcile(
     *, what: str, wait: bool, timeout: float, kubeconfig: Path | None, context: str | None, namespace: str
-) -> None:
+) -> int:
     """Ask for a pass over WHAT (gsrc/NAME, gsync/NAME or iosxeconfig/NAME) now.
 
     For an IOSXEConfig, the worker compares the device with Git, and retries a write that failed.
+    The exit code is 1 if no answer comes in time or WHAT is not Ready afterwards, for example because a commit was refused.
     """
     target = Target(kubeconfig, context, namespace)
     named = parse_named(what, namespace=namespace, kinds=(GIT_SOURCE, SYNC, IOSXE_CONFIG))
-    run_async(_request(target, named=named, limit_s=timeout if wait else 0.0, clock=SystemClock()))
+    return run_async(_request(target, named=named, limit_s=timeout if wait else 0.0, clock=SystemClock()))
 
 
 async def _set_suspend(target: Target, *, named: Named, value: bool) -> None:
@@ -96,12 +97,17 @@ async def set_suspend(client: "KubeClient", *, named: Named, value: bool) -> Jso
     )
 
 
-def _say_unless_ready(tree: JsonObject, named: Named) -> None:
+def _report_outcome(tree: JsonObject, named: Named) -> int:
+    """Say what stands against Ready, and return the exit code."""
     ready = ready_of(tree)
     if bool_at(tree, "spec", "suspend"):
         say(f"note: {named} is suspended, so nothing was fetched or applied; `gitops-ctl resume` lets it go on")
     elif text_at(ready, "status") == "False":
-        say(f"note: {named} is not Ready: {text_at(ready, 'reason')}; `gitops-ctl status` says more", err=True)
+        say(f"error: {named} is not Ready: {text_at(ready, 'reason')}; `gitops-ctl status` says more", err=True)
+        return 1
+    elif text_at(ready, "status") != "True":
+        say(f"note: {named} is not Ready yet; `gitops-ctl status --watch` follows it", err=True)
+    return 0
 
 
 def _is_writing(config: JsonObject) -> bool:
@@ -110,7 +116,7 @@ def _is_writing(config: JsonObject) -> bool:
     return phase in ("Applying", "Verifying") or reason == "Progressing"
 
 
-async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> None:
+async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock) -> int:
     token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
     body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
     answer = None
@@ -127,11 +133,12 @@ async def _request(target: Target, *, named: Named, limit_s: float, clock: Clock
             await clock.sleep(_POLL_S)
     if answer is not None:
         say(f"{named} answered")
-        _say_unless_ready(answer, named)
-    elif limit_s:
+        return _report_outcome(answer, named)
+    if limit_s:
         raise TransientError(
             f"no answer within {limit_s:g} s",
             code=ErrorCode.UNAVAILABLE,
             subject=str(named),
             hint=f"is the {'network worker' if named.kind is IOSXE_CONFIG else 'manager'} running? see `gitops-ctl status`",
         )
+    return 0

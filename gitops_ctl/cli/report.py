@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.transport import KubeClient
 
 _EVENTS: Final = 200
+_PARTS: Final = ("sources", "syncs", "switches", "configurations", "rollouts", "scheduling")
 
 _PAGE: Final = Template("""<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>gitops-ctl report</title>
@@ -43,7 +44,8 @@ body{font:15px/1.45 system-ui,sans-serif;margin:2rem auto;max-width:70rem;paddin
 h1{font-size:1.5rem;margin:0}h2{font-size:1.15rem;margin:2.2rem 0 .5rem}h3{font-size:1rem;margin:1rem 0 .3rem}
 section{border:1px solid var(--line);border-radius:.5rem;padding:.8rem 1rem;margin:.8rem 0}
 table{border-collapse:collapse;width:100%}th,td{text-align:left;vertical-align:top;padding:.25rem .7rem .25rem 0}
-th{font-weight:600;border-bottom:1px solid var(--line)}td{border-bottom:1px solid var(--soft);overflow-wrap:anywhere}
+th{font-weight:600;border-bottom:1px solid var(--line)}td{border-bottom:1px solid var(--soft)}
+.scroll{overflow-x:auto}td.message,td.note{min-width:18rem;overflow-wrap:anywhere}td.time,td.since,td.at{white-space:nowrap}p{overflow-wrap:anywhere}
 code,td.id{font:13px/1.4 ui-monospace,monospace}.small{opacity:.75}dl{display:grid;grid-template-columns:9rem 1fr;margin:.4rem 0}
 dt{opacity:.75}dd{margin:0;overflow-wrap:anywhere}.badge{color:#fff;border-radius:.8rem;padding:.05rem .6rem;font-size:.85rem}
 .True{background:var(--good)}.False{background:var(--bad)}.Unknown{background:var(--wait)}
@@ -156,7 +158,7 @@ def page_of(state: JsonObject) -> str:
     return _PAGE.substitute(
         cluster=escape(text_at(state, "namespace") or "all namespaces"),
         generated=escape(text_at(state, "generated")),
-        overview=_overview([*sources, *syncs]),
+        overview=_overview([item for part in _PARTS for item in objects_at(state, part)]),
         sources="".join(map(_source_section, sources)) or "<p>There is none.</p>",
         syncs="".join(map(_sync_section, syncs)) or "<p>There is none.</p>",
         switches=_summaries("Proposals and switches", objects_at(state, "switches")),
@@ -174,7 +176,9 @@ def _overview(items: Sequence[JsonObject]) -> str:
     held = sum(int_at(item, "heldCount") for item in items)
     drifted = sum(int_at(item, "driftCount") for item in items)
     refused = sum(1 for item in items if object_at(item, "rejected"))
-    return f"{ready} of {len(items)} ready, {refused} with a refused commit, {held} held, {drifted} drifted"
+    failing = sum(1 for item in items if text_at(item, "ready") == "False")
+    counts = f"{refused} with a refused commit, {held} held, {drifted} drifted"
+    return f"{ready} of {len(items)} ready, {counts}" + (f", <b>{failing} failing</b>" if failing else "")
 
 
 def _source_section(item: JsonObject) -> str:
@@ -239,11 +243,12 @@ def _table(columns: Sequence[str], rows: Sequence[JsonObject]) -> str:
     if not rows:
         return ""
     head = "".join(f"<th>{escape(name)}</th>" for name in columns)
-    return f"<table><tr>{head}</tr>{''.join(_row(columns, row) for row in rows)}</table>"
+    return f'<div class="scroll"><table><tr>{head}</tr>{"".join(_row(columns, row) for row in rows)}</table></div>'
 
 
 def _row(columns: Iterable[str], row: JsonObject) -> str:
-    return f"<tr>{''.join(f'<td>{escape(_cell(row, name))}</td>' for name in columns)}</tr>"
+    cells = "".join(f'<td class="{name}">{escape(_cell(row, name))}</td>' for name in columns)
+    return f"<tr>{cells}</tr>"
 
 
 def _cell(row: JsonObject, name: str) -> str:

@@ -10,6 +10,7 @@ import click
 from gitops_ctl.cli.connection import Target, cluster_options, connected, run_async
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, Kind, ready_of
+from gitops_ctl.cli.managerhint import fetch_manager_hint
 from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.rollout.status import is_under_way, rollout_summaries, write_rollout
 from gitops_ctl.cli.switches import is_fine, switch_summaries
@@ -57,13 +58,16 @@ async def summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]
 
 async def _status(target: Target, *, watch: bool, form: Format) -> int:
     clock = SystemClock()
-    shown: list[JsonObject] | None = None
+    shown: tuple[list[JsonObject], str] | None = None
     async with connected(target) as client:
         while True:
             found = await summaries(client, namespace=target.namespace)
-            if found != shown or not watch:
+            hint = await fetch_manager_hint(client, found) if found else ""
+            if (found, hint) != shown:
                 _write(found, form=form, repaint=watch and sys.stdout.isatty())
-                shown = found
+                if hint:
+                    say(hint, err=True)
+                shown = (found, hint)
             if not watch:
                 checks = (is_fine, is_running, is_under_way, is_config_pending)
                 return 0 if all(any(check(item) for check in checks) for item in found) else 1

@@ -223,7 +223,8 @@ async def test_reconcile_asks_and_waits_for_the_answer(world: Product, desk: Des
     assert (done.code, done.out) == (0, f"{name} requested\n{name} answered\n")
     assert await world.accepted() == commit
     world.repo.commit({"site/base.yaml": config_map("base", "unsigned")})
-    assert f"{name} is not Ready: Unsigned" in (await desk("reconcile", "gsrc/network")).err
+    refused = await desk("reconcile", "gsrc/network")
+    assert (refused.code, "Unsigned" in refused.err) == (1, True)
     await world.stop()
     late = await desk("reconcile", "gsync/site", "--timeout", "0.5")
     assert late.code == 1

@@ -20,6 +20,9 @@ _PARTS: Final = {
 }
 """What begins at each time of a leaf, and its colour."""
 _SOAK: Final = ("is watched", "#1a7f37")
+_FAILED: Final = ("failed", "#82071e")
+_CANCELLED: Final = ("cancelled", "#57606a")
+_FAILED_STEPS: Final = frozenset({"Failed", "PreflightFailed", "ValidationFailed", "RolledBack", "RebootTimeout"})
 _END: Final = "completionTime"
 _OVER: Final = frozenset({"Succeeded", "Failed", "Cancelled"})
 
@@ -104,17 +107,20 @@ def _bars(device: JsonObject, now: datetime | None) -> Iterator[_Bar]:
 
 
 def _soaked(device: JsonObject, ended: datetime | None, now: datetime | None) -> _Bar | None:
-    """From the end of the work to the end of the target."""
-    since = _moment(text_at(device, "since"))
-    until = since if text_at(device, "phase") in _OVER else now
+    """From the end of the work to the end of the target; green only if nothing went wrong."""
+    phase = text_at(device, "phase")
+    until = _moment(text_at(device, "since")) if phase in _OVER else now
     if ended is None or until is None or until <= ended:
         return None
-    return _Bar(*_SOAK, ended, until)
+    if phase in ("Failed", "Blocked") or text_at(device, "step") in _FAILED_STEPS:
+        return _Bar(*_FAILED, ended, until)
+    return _Bar(*(_CANCELLED if phase in ("Cancelling", "Cancelled") else _SOAK), ended, until)
 
 
 def _legend() -> str:
     return ", ".join(
-        f'<span style="color:{colour}">&#9632;</span> {word}' for word, colour in (*_PARTS.values(), _SOAK)
+        f'<span style="color:{colour}">&#9632;</span> {word}'
+        for word, colour in (*_PARTS.values(), _SOAK, _FAILED, _CANCELLED)
     )
 
 

@@ -49,6 +49,17 @@ def test_what_is_over_ends_with_its_target_and_not_now():
     assert bars(html) == [("prepares", 0.0, 83.3), ("is watched", 83.3, 16.7)]
 
 
+def test_a_failed_target_does_not_end_in_the_colour_of_success():
+    times = {"rollbackStartTime": "2026-11-30T08:00:00Z", "completionTime": "2026-11-30T08:50:00Z"}
+    html = rollouts_html([one_device("Failed", since="2026-11-30T09:00:00Z", **times)], generated=NOW)
+    assert [word for word, _, _ in bars(html)] == ["rolls back", "failed"]
+
+
+def test_the_overview_counts_every_kind_on_the_page():
+    state = {"sources": [{"ready": "True"}], "rollouts": [{"ready": "False"}], "configurations": [{"ready": "Unknown"}]}
+    assert re.search(r"(\d+) of (\d+) ready.*(\d+) failing", page_of(state)).groups() == ("1", "3", "1")
+
+
 def test_devices_stand_below_their_wave():
     html = rollouts_html([rollout_summary(a_moving_rollout(), leaves())], generated=NOW)
     words = re.findall(r'<th colspan="3">([^<]+)</th>|<td class="id">([^<]+)</td>', html)
