@@ -263,6 +263,38 @@ UNSEEN = Unseen.UNSEEN
 
 
 @dataclass(frozen=True, slots=True)
+class KeepMark:
+    """A label or annotation by which another tool is told not to delete an object.
+
+    Attributes:
+        only_with_sync: it applies only when the whole Sync is deleted.
+        asks_consent: it asks for a confirmation instead of forbidding the deletion.
+    """
+
+    text: str
+    only_with_sync: bool = False
+    asks_consent: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Lifecycle:
+    """Metadata of a live object that bears on its deletion.
+
+    Attributes:
+        controller: kind and name of its controlling owner, unless its document declared that owner.
+        deleted_at_s: its deletionTimestamp in seconds since the epoch.
+    """
+
+    controller: str = ""
+    marks: tuple[KeepMark, ...] = ()
+    finalizers: tuple[str, ...] = ()
+    deleted_at_s: float | None = None
+
+
+PLAIN_LIFECYCLE = Lifecycle()
+
+
+@dataclass(frozen=True, slots=True)
 class View:
     """All that is kept of a live object.
 
@@ -284,6 +316,7 @@ class View:
     propagation: str = ""
     binds: tuple[str, ...] = ()
     role: ObjectId | None = None
+    lifecycle: Lifecycle = PLAIN_LIFECYCLE
 
 
 Seen = View | Unseen | None
