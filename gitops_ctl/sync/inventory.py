@@ -63,6 +63,7 @@ def entry_tree(entry: Entry) -> dict[str, JsonValue]:
         "pruneDisabled": entry.keep,
         "pruneBase": entry.prune_base,
         "ignored": entry.ignored,
+        "failed": entry.failed,
         "file": entry.file,
     }
     return {name: value for name, value in members.items() if value}
@@ -83,6 +84,7 @@ def entry_of(tree: JsonObject) -> Entry:
         bool_at(tree, "pruneDisabled"),
         int_at(tree, "pruneBase"),
         bool_at(tree, "ignored"),
+        bool_at(tree, "failed"),
     )
 
 

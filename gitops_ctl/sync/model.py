@@ -209,6 +209,7 @@ class Entry:
         keep: its newest document said that the object is never pruned.
         prune_base: entries that the inventory had when the document went; zero unless the inventory has grown since.
         ignored: its newest document was in mode `Ignore` or in an ignored file, so that it outlives the Sync.
+        failed: it has a TTL and was seen to fail; that outcome outlives the object.
     """
 
     id: ObjectId
@@ -220,6 +221,7 @@ class Entry:
     keep: bool = False
     prune_base: int = 0
     ignored: bool = False
+    failed: bool = False
 
     @property
     def gvk(self) -> GroupVersionKind:

@@ -426,7 +426,8 @@ async def _drift(job: _Work, planned: Plan, run: Pass) -> list[Drifted]:
     else:
         held = [item for item in planned.drift if item.desired.id in run.held]
         open_ = [*held, *job.postponed]
-    return [await describe(run.target, item, memory=job.memory, see=job.see) for item in open_]
+    described = [await describe(run.target, item, memory=job.memory, see=job.see) for item in open_]
+    return [item for item in described if item is not None]
 
 
 def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[Drifted]]) -> Outcome:

@@ -46,7 +46,7 @@ class Memory:
         dirty: objects of which an informer reported a change since the last plan.
         read: objects that are read by name, as they were last seen.
         judged: health by an expression, for a version of an object.
-        notes: what differs in a drifted object, for a version of it.
+        notes: what differs in a drifted object, for a version of it; None if an apply would change nothing.
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
         unlisted_s: since when each entry is without a document, on the boot clock.
         unhealthy_since_s: since when each object is waited for, on the boot clock.
@@ -69,7 +69,7 @@ class Memory:
     compared_at_s: float | None = None
     heats: dict[ObjectId, Heat] = field(default_factory=dict)
     judged: dict[ObjectId, tuple[str, Health]] = field(default_factory=dict)
-    notes: dict[ObjectId, tuple[str, Drifted]] = field(default_factory=dict)
+    notes: dict[ObjectId, tuple[str, Drifted | None]] = field(default_factory=dict)
     permitted: frozenset[tuple[ObjectId, str]] = frozenset()
     unlisted_s: dict[ObjectId, float] = field(default_factory=dict)
     wait_key: tuple[object, ...] = ()
