@@ -1273,6 +1273,10 @@ spec:
                       type: boolean
                       description: 'True: its newest document was in mode `Ignore` or in an ignored file; the object stays
                         when the Sync is deleted.'
+                    failed:
+                      type: boolean
+                      description: 'True: the object has `ttlSecondsAfterFinished` and was seen to fail; it counts as failed
+                        after its removal too.'
                     file:
                       maxLength: 4096
                       type: string

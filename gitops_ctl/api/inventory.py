@@ -54,6 +54,8 @@ class InventoryEntry(Model):
     """Entries that the inventory had when the document went, if it has grown since: what `prune.maxPercent` is a share of."""
     ignored: bool | None = None
     """True: its newest document was in mode `Ignore` or in an ignored file; the object stays when the Sync is deleted."""
+    failed: bool | None = None
+    """True: the object has `ttlSecondsAfterFinished` and was seen to fail; it counts as failed after its removal too."""
     file: Annotated[str, Field(max_length=4096)] | None = None
     line: Count | None = None
 

@@ -17,6 +17,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.documents.charts import CHART_FILE, RENDER_FIRST
 from gitops_ctl.documents.jsontree import read_json
 from gitops_ctl.documents.nacdata import is_data_file, is_terraform_file
+from gitops_ctl.documents.nulls import restore_nulls
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.positions import locate, scalar_text
 from gitops_ctl.documents.problem import Problem
@@ -80,7 +81,7 @@ class Document:
         index: place among the documents of the file that are not empty, from 1; the entries of a List share it.
         line: where it begins in the file, from 1.
         blob: id of the Git blob; empty outside of Git.
-        tree: the object as it is applied: without status, without nulls.
+        tree: the object without status, without nulls.
         text: the bytes of the document, for places.
         offset: lines of the file before `text`.
         base: pointer of the object inside the document; not empty for an entry of a List.
@@ -104,9 +105,14 @@ class Document:
         return Place(self.file, self.id)
 
     @cached_property
+    def tree_with_nulls(self) -> JsonObject:
+        """The object as it is applied: `tree` with the nulls that may be values."""
+        return restore_nulls(self.tree, self.nulls) if self.nulls else self.tree
+
+    @cached_property
     def digest(self) -> str:
-        """Over the canonical form of `tree`."""
-        return digest(self.tree)
+        """Over the canonical form of `tree_with_nulls`."""
+        return digest(self.tree_with_nulls)
 
     def where(self, pointer: str = "") -> tuple[int, int]:
         """Line and column, from 1, of a pointer inside the object."""

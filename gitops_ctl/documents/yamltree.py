@@ -14,6 +14,7 @@ from yaml._yaml import CParser
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonScalar, JsonValue
+from gitops_ctl.documents.nulls import remove_nulls
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.scalars import NotJsonError, is_text, plain_value
 
@@ -163,9 +164,9 @@ def read_tree(text: bytes, *, limits: TreeLimits) -> Tree:
     walk = _Walk(limits)
     value = walk.read(node)
     line = node.start_mark.line + 1
-    if not walk.findings and not walk.nulls:
+    if not walk.findings and not walk.has_nulls:
         return Tree(value, line, (), size=walk.size)
-    pointers = _pointers(node, [found.node for found in walk.findings] + walk.nulls)
+    pointers = _pointers(node, [found.node for found in walk.findings])
     findings = tuple(
         Finding(
             found.code,
@@ -178,7 +179,7 @@ def read_tree(text: bytes, *, limits: TreeLimits) -> Tree:
         )
         for found in walk.findings
     )
-    return Tree(value, line, findings, tuple(pointers.get(id(member), "") for member in walk.nulls), walk.size)
+    return Tree(value, line, findings, tuple(remove_nulls(value)), walk.size)
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,11 +198,11 @@ class _ExpansionError(Exception):
 class _Walk:
     """One pass over a node graph."""
 
-    __slots__ = ("_depth", "_left", "_limits", "findings", "nulls")
+    __slots__ = ("_depth", "_left", "_limits", "findings", "has_nulls")
 
     def __init__(self, limits: TreeLimits) -> None:
         self.findings: list[_Found] = []
-        self.nulls: list[yaml.Node] = []
+        self.has_nulls = False
         self._limits = limits
         self._left = limits.size
         self._depth = 0
@@ -266,12 +267,9 @@ class _Walk:
             if name in lines:
                 self._duplicate(key, name=name, first_line=lines[name])
             lines[name] = key.start_mark.line + 1
-            value = self._value(member)
+            members[name] = value = self._value(member)
             if value is None:
-                self.nulls.append(member)
-                members.pop(name, None)
-            else:
-                members[name] = value
+                self.has_nulls = True
         for source in merged:
             self._merge(source, members=members, own=lines)
         return members

@@ -184,7 +184,7 @@ class _Builder:
         self.objects[identity] = Desired(
             id=identity,
             gvk=document.gvk,
-            tree=transformed(document.tree, kind=identity.group_kind),
+            tree=transformed(document.tree_with_nulls, kind=identity.group_kind),
             digest=self._digest(document, identity, introduced),
             file=document.file,
             line=document.line,
@@ -214,7 +214,7 @@ class _Builder:
     def _is_the_same(self, before: Desired, document: Document) -> bool:
         """Whether an object was made from this very document; what somebody stands behind, or what waits, is always looked at again."""
         return (
-            before.tree is document.tree
+            before.tree is document.tree_with_nulls
             and (before.file, before.line) == (document.file, document.line)
             and before.owner == self.unit.owner
             and CONSENT_ANNOTATIONS.isdisjoint(object_at(document.tree, "metadata", "annotations"))
