@@ -22,10 +22,12 @@ from gitops_ctl.kube.informer import BLIND, Informer, State, Timing
 from gitops_ctl.kube.mapper import Mapper, Resource
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.digestview import view_of
-from gitops_ctl.sync.model import UNSEEN, Entry, OwnerId, Seen, Unseen, View
+from gitops_ctl.sync.model import UNSEEN, Entry, HealthStatus, OwnerId, Seen, Unseen, View
 
 NEVER_WATCHED: Final = frozenset({GroupKind("", "Secret")})
 """Kinds that are read by name only, as the account of the unit."""
+
+_JOB: Final = GroupKind("batch", "Job")
 
 NOTE_S: Final = 30.0
 """How long a write of ours counts for more than a cache that does not show it."""
@@ -66,6 +68,7 @@ class LiveCluster:
         self._absent: set[GroupVersionKind] = set()
         self._needs: dict[NamespacedName, frozenset[GroupVersionKind]] = {}
         self._notes: dict[ObjectId, _Note] = {}
+        self._failed_jobs: dict[ObjectId, str] = {}
         self._stack = AsyncExitStack()
         self._is_closed = False
 
@@ -179,6 +182,8 @@ class LiveCluster:
         note = self._notes.get(identity)
         if change.kind == "deleted" and note is not None and change.old is not None and change.old.uid == note.uid:
             del self._notes[identity]
+        if kind == _JOB and change.new is not None and change.new.value.health.status is HealthStatus.FAILED:
+            self._failed_jobs[identity] = change.new.value.uid
         marks = {entry.value.owner for entry in (change.old, change.new) if entry is not None and entry.value.owner}
         for mark in marks:
             owner = OwnerId.of_mark(mark, identity=identity)
@@ -206,6 +211,10 @@ class LiveCluster:
             del self._notes[identity]
             return cached
         return note.seen
+
+    def pop_failed_job(self, identity: ObjectId) -> str:
+        """Return the UID of the Job of this name that was last seen to fail, once; its TTL may remove it between two reconciles."""
+        return self._failed_jobs.pop(identity, "")
 
     def note(self, identity: ObjectId, seen: View | None, *, uid: str) -> None:
         """Remember what a write of ours led to, until the cache shows it."""
