@@ -21,6 +21,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, list_at, object_at, objects_at, text_at
 from gitops_ctl.sync.health import health_of
+from gitops_ctl.sync.lifecycle import read_lifecycle
 from gitops_ctl.sync.model import View, short_digest
 from gitops_ctl.sync.order import RBAC_GROUP
 
@@ -102,6 +103,7 @@ def view_of(tree: JsonObject) -> View:
         propagation=_ours(annotations, ours, ANNOTATION_PROPAGATION),
         binds=binds,
         role=role,
+        lifecycle=read_lifecycle(metadata, our_fields=fields),
     )
 
 
