@@ -763,6 +763,18 @@ spec:
                       rule: duration(self) >= duration('0s') && duration(self) <= duration('24h')
                     description: How long a removal stays pending, so that a mistaken commit can be taken back; no time when
                       left out.
+                  skipSafeguards:
+                    description: 'Safeguards to switch off: the consent for volumes and for CRDs with objects, keeping what
+                      is in use, the keep marks of other tools.'
+                    items:
+                      enum:
+                      - DataLoss
+                      - InUse
+                      - ForeignKeepMarks
+                      type: string
+                    maxItems: 3
+                    type: array
+                    x-kubernetes-list-type: set
                 type: object
                 default: {}
               deletionPolicy:
@@ -923,7 +935,7 @@ spec:
                     minimum: 0
                     type: integer
                   kept:
-                    description: No longer declared, and kept on purpose.
+                    description: No longer declared, and kept on purpose or until nothing uses them.
                     maximum: 2147483647
                     minimum: 0
                     type: integer

@@ -54,6 +54,10 @@ class Prune(Model):
     """True: an empty set of documents may remove everything without a consent."""
     delay: Delay | None = None
     """How long a removal stays pending, so that a mistaken commit can be taken back; no time when left out."""
+    skip_safeguards: Annotated[
+        tuple[Literal["DataLoss", "InUse", "ForeignKeepMarks"], ...], Field(max_length=3), UNIQUE
+    ] = ()
+    """Safeguards to switch off: the consent for volumes and for CRDs with objects, keeping what is in use, the keep marks of other tools."""
 
 
 class HealthCheck(Model):
@@ -135,7 +139,7 @@ class Counts(Model):
     unhealthy: Count = 0
     """Not, or not yet, healthy."""
     kept: Count = 0
-    """No longer declared, and kept on purpose."""
+    """No longer declared, and kept on purpose or until nothing uses them."""
     terminating: Count = 0
     """Pruned, and not gone yet."""
 

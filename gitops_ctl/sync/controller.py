@@ -213,6 +213,7 @@ class SyncController:
         status = status_of(
             outcome,
             name=sync.metadata.name,
+            namespace=sync.metadata.namespace,
             previous=previous,
             generation=sync.metadata.generation,
             now=world.clock.wall(),

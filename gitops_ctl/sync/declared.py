@@ -101,7 +101,10 @@ def terms_of(live: Sync, document: Desired | None, *, is_from_git: bool) -> Term
     declared = declared_sync(document)
     both = [one.spec.prune for one in (live, declared or live)]
     spec = PruneSpec(
-        live.spec.prune.enabled, min(one.max_percent for one in both), all(one.allow_empty for one in both)
+        live.spec.prune.enabled,
+        min(one.max_percent for one in both),
+        all(one.allow_empty for one in both),
+        skipped=frozenset(both[0].skip_safeguards).intersection(both[1].skip_safeguards),
     )
     consent = document.consents.get(ANNOTATION_ALLOW_PRUNE) if document is not None else None
     return Terms(

@@ -4,21 +4,25 @@ Neither the source nor a healthy unit is needed (R09); where there is a revision
 here as for every prune.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
+from datetime import datetime
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.sync.declared import deletes_its_objects, terms_of
-from gitops_ctl.sync.model import Desired, DesiredState
+from gitops_ctl.sync.clusters import kubeconfig_of
+from gitops_ctl.sync.declared import deletes_its_objects, identity_of
+from gitops_ctl.sync.model import DesiredState, Entry, Seen
 from gitops_ctl.sync.order import HOLDERS
 from gitops_ctl.sync.prune import IN_DOUBT, said_anew
+from gitops_ctl.sync.pruning import PruneContext, prepare_removal
 from gitops_ctl.sync.reconcile import account_of, look_at_doomed
 from gitops_ctl.sync.recovery import load_record
-from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
+from gitops_ctl.sync.references import REFERABLE
+from gitops_ctl.sync.removal import Pruned, remove_unlisted
 from gitops_ctl.sync.remove import Remover
 from gitops_ctl.sync.summarise import Outcome
 from gitops_ctl.sync.unit import Memory
@@ -43,6 +47,9 @@ async def finalize(
     if memory.record is None:
         await load_record(world, sync, memory=memory, tree=tree, removes=True)
     memory.done = ()
+    if kubeconfig_of(sync) is None:
+        # A Sync that applies itself would wait for its own finalizer.
+        await _keep_only(memory, memory.entries.keys() - {identity_of(sync)}, world)
     if not memory.entries:
         return None, None
     if sync.spec.suspend and sync.spec.deletion_policy == "Delete":
@@ -67,28 +74,24 @@ async def _round(world: World, sync: Sync, memory: Memory, *, tree: JsonObject) 
         await _keep_only(memory, set(result.failed), world)
         pruned = Pruned(failed=result.failed)
     else:
-        pruned = await _remove(world, sync, memory, remover=remover, own=own)
-        if doubted := [item for item in pruned.dropped if pruned.kept.get(item) == IN_DOUBT]:
-            _tell_left(world, tree, doubted, why="a document that cannot be read or applied may stand for them")
+        pruned = await _remove(world, sync, memory, remover=remover)
+        _tell_kept(world, tree, {item: pruned.kept[item] for item in pruned.dropped if item in pruned.kept})
         await _keep_only(memory, set(memory.entries) - set(pruned.dropped), world)
         if _may_never_go(pruned) and await _is_closing(memory):
             # The rights to delete them went with the namespace and cannot come back: the Sync would hold it for ever.
-            _tell_left(world, tree, pruned.failed, why="the rights to delete them went with the namespace")
+            _tell_left(
+                world, tree, memory.entries, why="the rights or the consent to delete them went with the namespace"
+            )
             return None, None
     if not memory.entries:
         return None, None
     outcome = Outcome(
         complete=True,
-        kept=pruned.kept,
-        terminating=pruned.terminating,
-        prune_blocked=pruned.blocked,
-        prune_failed=pruned.failed,
-        pruned=pruned.report,
-        progress="" if pruned.blocked or pruned.failed else "waits for the removal of its objects",
+        progress="" if pruned.blocked or pruned.failed or pruned.stuck else "waits for the removal of its objects",
         entries=len(memory.entries),
         shards=memory.shards,
     )
-    return outcome, AGAIN_S
+    return pruned.add_to(outcome), AGAIN_S
 
 
 def _source_is_unread(world: World, sync: Sync) -> bool:
@@ -114,9 +117,18 @@ def _tell_left(world: World, tree: JsonObject, left: Iterable[ObjectId], *, why:
     world.emit(tree, "Warning", "ObjectsLeft", f"left as they are, because {why}: {names}")
 
 
+def _tell_kept(world: World, tree: JsonObject, kept: Mapping[ObjectId, str]) -> None:
+    """The status goes with the Sync, so an Event is the only record of what stays and why."""
+    if doubted := [item for item, why in kept.items() if why == IN_DOUBT]:
+        _tell_left(world, tree, doubted, why="a document that cannot be read or applied may stand for them")
+    if others := [f"{item}: {why}" for item, why in sorted(kept.items()) if why != IN_DOUBT]:
+        world.emit(tree, "Normal", "ObjectsKept", f"kept on purpose: {listed(others)}")
+
+
 def _may_never_go(pruned: Pruned) -> bool:
-    """Whether all that is left is what the account has no right to delete, or none to look at."""
-    return bool(pruned.failed) and pruned.forbidden == set(pruned.failed) and not pruned.terminating
+    """Whether all that is left is what the account has no right to delete or to look at, or data that nobody gave up."""
+    is_refused = bool(pruned.failed) or pruned.lacks_data_consent
+    return is_refused and pruned.forbidden == set(pruned.failed) and not pruned.terminating
 
 
 async def _keep_only(memory: Memory, kept: set[ObjectId], world: World) -> None:
@@ -128,33 +140,35 @@ async def _keep_only(memory: Memory, kept: set[ObjectId], world: World) -> None:
     memory.record = await memory.store.save_while_there(record, wanted)
 
 
-async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover, own: Desired | None) -> Pruned:
-    cluster = remover.cluster
+async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover) -> Pruned:
+    cluster, listing = remover.cluster, world.listing
     discovery = await cluster.mapper.all()
-    others = await world.listing.listed_by_others(sync, discovery=discovery)
-    state = await world.listing.newest_state(sync, discovery=discovery) or DesiredState({})
-    # What its own folder still declares has not moved, whatever is broken elsewhere.
-    unlisted = [entry for item, entry in memory.entries.items() if item not in state.lists]
-    terms = terms_of(sync, own, is_from_git=world.listing.is_from_git(sync))
-    removal = Removal(
-        owner=world.listing.owner_of(sync),
-        remover=remover,
-        see=lambda entry: look_at_doomed(cluster, memory, entry, discovery=discovery),
-        listed_elsewhere=lambda item: item in others,
-        spec=replace(terms.spec, enabled=True),
-        own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
-        consent_commit=terms.consent_commit,
-        declared=others.keys() | await world.listing.recorded_by_others(sync, going=memory.entries.values()),
-        plural_of=discovery.plural_of,
-        in_doubt=await world.listing.in_doubt(sync, going=unlisted, discovery=discovery),
-    )
+    others = await listing.listed_by_others(sync, discovery=discovery)
+    state = await listing.newest_state(sync, discovery=discovery) or DesiredState({})
     newest = {**memory.entries, **said_anew(state, memory.entries)}
-    entries = [replace(entry, keep=True) if entry.ignored else entry for entry in newest.values()]
-    pruned = await remove_unlisted(removal, entries, memory=memory, total=len(memory.entries))
-    # With the Sync gone nobody would look after what was kept on purpose: it stays, without us.
-    released = await remover.release([memory.entries[item] for item in pruned.kept], owner=world.listing.owner_of(sync))
-    # Its entry is what keeps a namespace or a definition from going, as long as a further round may judge one.
-    left = memory.entries.keys() - {*pruned.dropped, *released.gone}
-    if all(item.group_kind not in HOLDERS for item in left):
-        pruned.dropped = (*pruned.dropped, *released.gone)
+    entries = {item: replace(entry, keep=True) if entry.ignored else entry for item, entry in newest.items()}
+    released: set[ObjectId] = set()
+
+    async def release(kept: Collection[ObjectId]) -> None:
+        """With the Sync gone nobody would look after what was kept on purpose: it stays, without us."""
+        marked = [entries[item] for item in kept if item not in released]
+        released.update((await remover.release(marked, owner=listing.owner_of(sync))).gone)
+
+    def see(entry: Entry) -> Seen:
+        return look_at_doomed(cluster, memory, entry, discovery=discovery)
+
+    context = PruneContext(sync, listing, discovery, remover, see, others)
+    removal = await prepare_removal(context, entries.values(), state=DesiredState({}), entries=entries)
+    # What its own folder still declares has not moved, whatever is broken elsewhere.
+    unlisted = [entry for item, entry in entries.items() if item not in state.lists]
+    in_doubt = await listing.in_doubt(sync, going=unlisted, discovery=discovery)
+    facts = replace(removal.facts, enabled=True, withheld="", in_doubt=in_doubt, ends_sync=True)
+    is_in_time = datetime.fromisoformat(str(sync.metadata.deletion_timestamp)).timestamp() > removal.overdue_s
+    removal = replace(removal, facts=facts, delay_s=0.0, waits_for_users=is_in_time, release=release)
+    pruned = await remove_unlisted(removal, entries.values(), memory=memory)
+    await release(pruned.kept)
+    # Its entry is what keeps a namespace or a definition from going, and what it uses, while a further round may judge them.
+    left = entries.keys() - {*pruned.dropped, *released}
+    if all(item.group_kind not in HOLDERS | REFERABLE for item in left):
+        pruned.dropped = (*pruned.dropped, *released)
     return pruned

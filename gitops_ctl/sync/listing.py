@@ -6,7 +6,7 @@ deleted (R03, R07, gitops.md, section 6.2).
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
@@ -14,6 +14,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
+from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.documents.collection import DocumentSet
 from gitops_ctl.documents.problem import in_reading_order
 from gitops_ctl.documents.setrules import judge_set, without_echoes
@@ -228,6 +229,21 @@ class Listing:
         if all(entry.id.group_kind not in HOLDERS for entry in going):
             return frozenset()
         return frozenset().union(*[await self._recorded(other) for other in await self._beside(sync)])
+
+    async def collect_other_manifests(
+        self, sync: Sync, *, discovery: Discovery, but: Collection[ObjectId]
+    ) -> dict[ObjectId, JsonObject]:
+        """Return what the other Syncs of the same cluster declare, except the Syncs in `but` and those being deleted."""
+        found: dict[ObjectId, JsonObject] = {}
+        for other in await self._beside(sync):
+            is_staying = not other.metadata.deletion_timestamp and identity_of(other) not in but
+            if is_staying and (state := await self.newest_state(other, discovery=discovery)) is not None:
+                found |= {item: desired.tree for item, desired in state.objects.items()}
+        return found
+
+    def list_syncs(self) -> list[Sync]:
+        """Return every Sync that exists."""
+        return list(self._syncs())
 
     async def has_neighbours(self, sync: Sync) -> bool:
         """Whether another Sync goes to the same cluster."""

@@ -5,7 +5,7 @@ an object that fails keeps back what depends on it and nothing else.  Deletion g
 Sync's ServiceAccount its rights goes last (R08).
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -15,12 +15,22 @@ from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.sync.model import Desired, Entry, Held, Stage, View
 
 RBAC_GROUP: Final = "rbac.authorization.k8s.io"
-_BINDINGS: Final = frozenset({GroupKind(RBAC_GROUP, "RoleBinding"), GroupKind(RBAC_GROUP, "ClusterRoleBinding")})
+BINDINGS: Final = frozenset({GroupKind(RBAC_GROUP, "RoleBinding"), GroupKind(RBAC_GROUP, "ClusterRoleBinding")})
 NAMESPACE: Final = GroupKind("", "Namespace")
 CRD: Final = GroupKind("apiextensions.k8s.io", "CustomResourceDefinition")
 HOLDERS: Final = frozenset({NAMESPACE, CRD})
 """With one of these the server deletes all that lies in it, or is of its kind."""
 SERVICE_ACCOUNT: Final = GroupKind("", "ServiceAccount")
+CLAIM: Final = GroupKind("", "PersistentVolumeClaim")
+VOLUME: Final = GroupKind("", "PersistentVolume")
+WORKLOADS: Final = frozenset(
+    {
+        GroupKind("", "Pod"),
+        *(GroupKind("apps", kind) for kind in ("Deployment", "StatefulSet", "DaemonSet", "ReplicaSet")),
+        *(GroupKind("batch", kind) for kind in ("Job", "CronJob")),
+    }
+)
+_OWN_RIGHTS_RANK: Final = 100
 
 _STAGES: Final[Mapping[GroupKind, Stage]] = {
     CRD: Stage.CRDS,
@@ -36,8 +46,8 @@ _STAGES: Final[Mapping[GroupKind, Stage]] = {
     GroupKind("", "ConfigMap"): Stage.CONFIGURATION,
     GroupKind("", "Secret"): Stage.CONFIGURATION,
     GroupKind("", "Service"): Stage.CONFIGURATION,
-    GroupKind("", "PersistentVolume"): Stage.CONFIGURATION,
-    GroupKind("", "PersistentVolumeClaim"): Stage.CONFIGURATION,
+    VOLUME: Stage.CONFIGURATION,
+    CLAIM: Stage.CONFIGURATION,
     GroupKind("networking.k8s.io", "IngressClass"): Stage.CONFIGURATION,
     GroupKind("", "Pod"): Stage.WORKLOADS,
     GroupKind("", "ReplicationController"): Stage.WORKLOADS,
@@ -56,6 +66,11 @@ _GROUP_STAGES: Final[Mapping[str, Stage]] = {
     "networking.k8s.io": Stage.WORKLOADS,
     "discovery.k8s.io": Stage.WORKLOADS,
 }
+
+
+def list_holders(item: ObjectId, *, plural: str) -> tuple[ObjectId, ObjectId]:
+    """Return the Namespace and the CustomResourceDefinition whose deletion would take an object along."""
+    return ObjectId(*NAMESPACE, "", item.namespace), ObjectId(*CRD, "", f"{plural}.{item.group}")
 
 
 def stage_of(kind: GroupKind) -> Stage:
@@ -113,7 +128,7 @@ def _ranks(objects: Mapping[ObjectId, Desired]) -> dict[ObjectId, Rank]:
 
 
 def _own_rank(desired: Desired) -> Rank:
-    return (int(desired.stage), int(desired.id.group_kind in _BINDINGS), 0)
+    return (int(desired.stage), int(desired.id.group_kind in BINDINGS), 0)
 
 
 def _after(rank: Rank) -> Rank:
@@ -181,11 +196,21 @@ def in_deletion_waves(
         account: the Sync's ServiceAccount, None when it lives in another cluster's namespace that nothing here touches.
     """
     items = list(doomed)
-    roles = {item.view.role for item in items if item.view is not None and _binds(item, account)}
+    roles = _find_roles(items, account)
     waves: dict[int, list[Deletion]] = {}
     for item in sorted(items, key=lambda found: found.entry.id):
         waves.setdefault(_deletion_rank(item, account, roles), []).append(item)
     return tuple(tuple(waves[rank]) for rank in sorted(waves))
+
+
+def find_own_rights(doomed: Collection[Deletion], *, account: NamespacedName | None) -> set[ObjectId]:
+    """Return those of `doomed` without which the account could not delete the others."""
+    roles = _find_roles(doomed, account)
+    return {item.entry.id for item in doomed if _deletion_rank(item, account, roles) >= _OWN_RIGHTS_RANK}
+
+
+def _find_roles(doomed: Iterable[Deletion], account: NamespacedName | None) -> set[ObjectId | None]:
+    return {item.view.role for item in doomed if item.view is not None and _binds(item, account)}
 
 
 def _binds(item: Deletion, account: NamespacedName | None) -> bool:
@@ -197,13 +222,13 @@ def _deletion_rank(item: Deletion, account: NamespacedName | None, roles: set[Ob
     kind = identity.group_kind
     if account is not None:
         if kind == NAMESPACE and identity.name == account.namespace:
-            return 100
+            return _OWN_RIGHTS_RANK
         if kind == SERVICE_ACCOUNT and (identity.namespace, identity.name) == (account.namespace, account.name):
-            return 101
+            return _OWN_RIGHTS_RANK + 1
         # Together, because whichever goes first takes the right to delete the other.
         if _binds(item, account) or identity in roles:
-            return 102
-    if kind in _BINDINGS:
+            return _OWN_RIGHTS_RANK + 2
+    if kind in BINDINGS:
         return 91
     if kind.group == RBAC_GROUP or kind == SERVICE_ACCOUNT:
         return 90

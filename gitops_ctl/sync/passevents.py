@@ -21,6 +21,7 @@ def tell_pass(run: Pass, *, pruned: Pruned, tree: JsonObject, revision: Accepted
         emit(tree, "Normal", "Recreated", f"deleted and made again, as declared at {commit}: {text}")
     if pruned.report is not None:
         by = f", with the consent of {pruned.report.consent_commit}" if pruned.report.consent_commit else ""
-        count = pruned.report.count
+        count, left = pruned.report.count, pruned.report.terminating
         what = "1 object" if count == 1 else f"{count} objects"
-        emit(tree, "Normal", "Pruned", f"removed {what} that {commit} does not declare{by}")
+        verb, rest = ("began to remove", f"; {left} not gone yet") if left else ("removed", "")
+        emit(tree, "Normal", "Pruned", f"{verb} {what} that {commit} does not declare{by}{rest}")

@@ -11,15 +11,19 @@ from posixpath import basename
 from typing import Final, Literal
 
 from gitops_ctl.core.canonical import digest_lines
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.sync.model import Desired, DesiredState, Entry, Held, Mode, OwnerId, Seen, Unseen, View
-from gitops_ctl.sync.order import CRD, HOLDERS, NAMESPACE, Deletion
+from gitops_ctl.sync.model import Desired, DesiredState, Entry, Held, KeepMark, Mode, OwnerId, Seen, Unseen, View
+from gitops_ctl.sync.order import HOLDERS, NAMESPACE, Deletion, list_holders
 
 SMALL_SET: Final = 5
 """A set of at most this many objects is not measured by its share."""
 
 IN_DOUBT: Final = "a document that cannot be read or applied may stand for it"
+
+PROTECTED_NAMESPACES: Final = frozenset({"default", "kube-system", "kube-public", "kube-node-lease"})
+"""The API server refuses to delete the first three, and the fourth holds the heartbeats of all Nodes."""
 
 Propagation = Literal["Background", "Foreground", "Orphan"]
 
@@ -43,6 +47,7 @@ class PruneSpec:
     max_percent: int = 25
     allow_empty: bool = False
     consent: str = ""
+    skipped: frozenset[str] = frozenset()
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +82,9 @@ class PruneFacts:
         plural_of: the resource name of a kind, empty when it is not served.
         in_doubt: what `perhaps_meant` found.
         withheld: why nothing goes although prune is enabled.
+        protected: namespaces that are never deleted.
+        honours_marks: the keep marks of other tools count.
+        ends_sync: the whole Sync is being deleted.
     """
 
     owner: OwnerId
@@ -88,6 +96,9 @@ class PruneFacts:
     plural_of: Callable[[GroupKind], str] = lambda _kind: ""
     in_doubt: Collection[ObjectId] = ()
     withheld: str = ""
+    protected: frozenset[str] = PROTECTED_NAMESPACES
+    honours_marks: bool = True
+    ends_sync: bool = False
 
 
 def candidates(state: DesiredState, entries: Iterable[Entry]) -> tuple[Entry, ...]:
@@ -131,22 +142,19 @@ def before_growth(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> dic
     }
 
 
-def waiting_for(found: Iterable[Entry], *, unsure: Iterable[Desired]) -> frozenset[ObjectId]:
-    """Entries that may not go while it is not known what became of some objects.
+def explain_stop(state: DesiredState, *, held: Iterable[Held] = ()) -> str:
+    """Return why nothing may be pruned; empty when the documents are sound.
 
-    An object that moved to another group is one object under two names, and its UID is known only once the new name was
-    applied (R11); what an object waits for, and the namespace that it lies in, go after it at the earliest.
+    An encrypted document is no mistake, so it holds only what it may replace.  Some errors show only against the live
+    object; those are among `held`.
     """
-    same = {(item.id.kind, item.id.namespace, item.id.name) for item in unsure}
-    needed = {need for item in unsure for need in item.depends_on}
-    spaces = {item.id.namespace for item in unsure}
-    return frozenset(
-        entry.id
-        for entry in found
-        if (entry.id.kind, entry.id.namespace, entry.id.name) in same
-        or entry.id in needed
-        or (entry.id.group_kind == NAMESPACE and entry.id.name in spaces)
-    )
+    faults = () if state.complete else (*state.held, *state.broken_files.values())
+    errors = [one for one in faults if one.code is not ErrorCode.ENCRYPTED or state.unit_held]
+    errors += [one for one in held if one.code is ErrorCode.RULE]
+    if not errors and (state.complete or faults):
+        return ""
+    where = f" ({errors[0].file})" if errors and errors[0].file else ""
+    return f"nothing is pruned while a document of the unit has an error{where}"
 
 
 def hidden_entries(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> tuple[ObjectId, ...]:
@@ -214,8 +222,8 @@ def _holders(staying: Iterable[ObjectId], facts: PruneFacts) -> dict[ObjectId, O
     """The namespaces and definitions of objects, each with the first of them: the server deletes what these hold."""
     found: dict[ObjectId, ObjectId] = {}
     for item in sorted(staying):
-        found.setdefault(ObjectId(NAMESPACE.group, NAMESPACE.kind, "", item.namespace), item)
-        found.setdefault(ObjectId(CRD.group, CRD.kind, "", f"{facts.plural_of(item.group_kind)}.{item.group}"), item)
+        for holder in list_holders(item, plural=facts.plural_of(item.group_kind)):
+            found.setdefault(holder, item)
     return found
 
 
@@ -231,7 +239,26 @@ def _why_kept(entry: Entry, seen: View, facts: PruneFacts) -> str:
         return IN_DOUBT
     if seen.prune_disabled or entry.keep:
         return "its annotation disables prune"
-    return facts.withheld if facts.enabled else "spec.prune.enabled is not set"
+    if not facts.enabled:
+        return "spec.prune.enabled is not set"
+    return facts.withheld or _find_protection(entry, seen, facts)
+
+
+def _find_protection(entry: Entry, seen: View, facts: PruneFacts) -> str:
+    if seen.terminating:
+        return ""
+    if entry.id.group_kind == NAMESPACE and entry.id.name in facts.protected:
+        return "Kubernetes, the manager or this Sync cannot work without this namespace"
+    if seen.lifecycle.controller:
+        return f"it is controlled by {seen.lifecycle.controller}"
+    return next((f"it is marked {mark.text}" for mark in find_marks(seen, facts) if not mark.asks_consent), "")
+
+
+def find_marks(view: View, facts: PruneFacts) -> list[KeepMark]:
+    """Return the keep marks of other tools that apply to this removal."""
+    return [
+        mark for mark in view.lifecycle.marks if facts.honours_marks and (facts.ends_sync or not mark.only_with_sync)
+    ]
 
 
 def _not_ours(entry: Entry, seen: View, facts: PruneFacts) -> bool:
@@ -300,9 +327,19 @@ def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: Pru
     if spec.consent == digest:
         return Guarded(digest, consented=True)
     names = listed([str(item.entry.id) for item in sorted(doomed, key=lambda one: one.entry.id)])
-    text = (
-        f"{reason}; it would delete {names}. "
+    return Guarded(digest, f"{reason}; it would delete {names}. {ask_consent(digest)}")
+
+
+def describe_losses(losses: Mapping[ObjectId, str]) -> str:
+    """Name the objects whose deletion needs a consent, briefly enough to leave room for the digest in a condition."""
+    return (
+        f"a consent is needed to delete {listed([f'{item} ({why})' for item, why in sorted(losses.items())], limit=4)}"
+    )
+
+
+def ask_consent(digest: str) -> str:
+    """Tell the user how to allow or avoid the deletion of a set."""
+    return (
         f"To allow exactly this set, commit gitops-ctl.dev/allow-prune: {digest} on the Sync; "
         "to keep the objects, bring their documents back"
     )
-    return Guarded(digest, text)

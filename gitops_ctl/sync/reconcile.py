@@ -4,20 +4,20 @@
 """
 
 import math
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.api.watched import request_of
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.ids import GroupVersionKind, NamespacedName, ObjectId
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.apply import Target
 from gitops_ctl.sync.cluster import NOTE_S, LiveCluster
 from gitops_ctl.sync.converge import REPAIRS, Pass, converge, kinds_of
-from gitops_ctl.sync.declared import identity_of, outdated, terms_of, with_needs
+from gitops_ctl.sync.declared import identity_of, outdated, with_needs
 from gitops_ctl.sync.drift import cooled, due_s
 from gitops_ctl.sync.driftreport import describe, name_opponents
 from gitops_ctl.sync.earlier import Earlier
@@ -25,18 +25,12 @@ from gitops_ctl.sync.listing import made_from_of
 from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, OwnerId, Seen, Unseen
 from gitops_ctl.sync.passevents import tell_pass
 from gitops_ctl.sync.plan import Drift, Facts, Plan, decide, plan
-from gitops_ctl.sync.prune import (
-    candidates,
-    declared_beside,
-    hidden_entries,
-    ignored_entries,
-    said_anew,
-    waiting_for,
-)
+from gitops_ctl.sync.prune import said_anew
+from gitops_ctl.sync.pruning import PruneContext, prune
 from gitops_ctl.sync.recovery import load_record, write_again_if_gone
-from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
+from gitops_ctl.sync.removal import Pruned
 from gitops_ctl.sync.remove import Remover
-from gitops_ctl.sync.summarise import Drifted, Outcome
+from gitops_ctl.sync.summarise import Drifted, Outcome, describe_unwatched
 from gitops_ctl.sync.unit import Memory, Tried
 from gitops_ctl.sync.waiting import Waiting, judge_health
 from gitops_ctl.sync.world import World
@@ -132,7 +126,6 @@ class _Work:
     others: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
     fights: dict[ObjectId, str] = field(default_factory=dict)
     postponed: list[Drift] = field(default_factory=list)
-    unsure: tuple[Desired, ...] = ()
     again_s: float = 0.0
 
     @property
@@ -353,7 +346,6 @@ async def _apply(job: _Work, run: Pass, planned: Plan) -> None:
         await found.progress(found.sync, found.tree, Outcome(revision=found.revision.commit, progress=text))
     await converge(run, planned.applies)
     await _note_moves(run)
-    job.unsure = tuple(item.action.desired for item in run.applied if item.transient)
     for item in run.held.values():
         retry = job.memory.retries.get(item.id)
         if retry is not None:
@@ -370,53 +362,8 @@ async def _note_moves(run: Pass) -> None:
 
 
 async def _prune(job: _Work, run: Pass) -> Pruned:
-    """Remove what left Git, if everything that this rests on is complete and known."""
-    memory, sync, state = job.memory, job.found.sync, job.state
-    pruned = Pruned()
-    # Some document errors show only against the live object.
-    is_sound = state.complete and all(item.code is not ErrorCode.RULE for item in run.held.values())
-    found = candidates(state, run.entries.values()) if is_sound and not state.unit_held else ()
-    memory.unlisted_s = {entry.id: memory.unlisted_s.get(entry.id, job.now_s) for entry in found}
-    if found and not run.interrupted:
-        own = await job.world.listing.document_of(sync, discovery=job.discovery)
-        terms = terms_of(sync, own, is_from_git=job.world.listing.is_from_git(sync))
-        recorded = await job.world.listing.recorded_by_others(sync, going=found)
-        removal = Removal(
-            owner=job.world.listing.owner_of(sync),
-            remover=job.remover,
-            see=job.see_doomed,
-            listed_elsewhere=lambda item: item in job.others,
-            spec=terms.spec,
-            own=NamespacedName(sync.metadata.namespace, sync.spec.service_account_name),
-            live_uids=frozenset(run.entries[item].uid for item in state.objects if item in run.entries) - {""},
-            remaining=len(state.lists - state.hidden),
-            consent_commit=terms.consent_commit,
-            waits=waiting_for(found, unsure=job.unsure),
-            delay_s=terms.delay_s,
-            withheld=terms.withheld,
-            now_s=job.now_s,
-            declared=declared_beside(found, state=state, entries=run.entries).union(job.others, recorded),
-            plural_of=job.discovery.plural_of,
-            in_doubt=await job.world.listing.in_doubt(sync, going=found, discovery=job.discovery),
-        )
-        pruned = await remove_unlisted(removal, found, memory=memory, total=len(run.entries))
-        await _drop(job, run, pruned.dropped)
-    pruned.kept.update(dict.fromkeys(hidden_entries(state, run.entries), ErrorCode.HIDDEN_IN_GIT.reason))
-    pruned.kept.update(dict.fromkeys(ignored_entries(state, run.entries), "its mode is Ignore"))
-    return pruned
-
-
-async def _drop(job: _Work, run: Pass, dropped: Iterable[ObjectId]) -> None:
-    gone = [item for item in dropped if run.entries.pop(item, None) is not None]
-    for item in gone:
-        job.memory.read.pop(item, None)
-        job.memory.before.pop(item, None)
-    if gone:
-        await run.save()
-        job.world.let_go(job.memory.key)
-        for key, other in job.world.units.items():
-            if key != job.memory.key and other.state is not None and not other.state.objects.keys().isdisjoint(gone):
-                job.world.wake(key)  # it may have waited for us to let go
+    context = PruneContext(job.found.sync, job.world.listing, job.discovery, job.remover, job.see_doomed, job.others)
+    return await prune(job.world, context, run)
 
 
 async def _drift(job: _Work, planned: Plan, run: Pass) -> list[Drifted]:
@@ -435,7 +382,7 @@ def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[
     memory = job.memory
     held = tuple(run.held.values())
     reported = job.found.sync.spec.drift == "Report" or bool(job.fights)
-    return Outcome(
+    outcome = Outcome(
         revision=job.found.revision.commit,
         complete=not run.interrupted,
         objects=len(job.state.objects) - sum(1 for item in held if item.id in job.state.objects),
@@ -444,20 +391,17 @@ def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[
         drift=drift,
         reported=reported,
         fights=job.fights,
-        kept=pruned.kept,
-        terminating=pruned.terminating,
-        prune_blocked=pruned.blocked,
-        prune_failed=pruned.failed,
-        pruned=pruned.report,
         recreated=sorted(run.recreated),
         checked=health.checked,
         waiting=health.waiting,
         failed=health.failed,
         shards=memory.shards,
         entries=len(memory.entries),
-        troubles=tuple(f"{kind}: {text}" for kind, text in sorted(job.cluster.troubles(job.memory.key).items())),
+        troubles=describe_unwatched(job.cluster.troubles(job.memory.key)),
         requested=request_of(job.found.tree) if job.found.forced else "",
+        awaits_deletion=job.found.sync.spec.wait,
     )
+    return pruned.add_to(outcome)
 
 
 def _may_go_by_itself(item: Held, run: Pass) -> bool:
@@ -470,8 +414,6 @@ def _remember(job: _Work, run: Pass, pruned: Pruned, health: Waiting) -> None:
     memory = job.memory
     job.sooner(health.again_s)
     job.sooner(pruned.pending_s)
-    if pruned.failed:
-        job.sooner(10.0)
     if run.interrupted:
         job.sooner(0.0)
     if run.applied or pruned.report is not None:

@@ -1,7 +1,6 @@
 """Carries out deletions, and takes our marks off objects that stay (gitops.md, sections 9 and 23.4).
 
-Every delete names the UID that was planned, and is made as the Sync's ServiceAccount.  A wave that leaves objects with
-finalizers behind ends the round: what comes after it may be what they need to go.
+Every delete names the UID that was planned, and is made as the Sync's ServiceAccount.
 """
 
 import asyncio
@@ -17,7 +16,7 @@ from gitops_ctl.api.names import (
     LABEL_OWNER,
 )
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, NotFound
-from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.kube.mapper import Resource
@@ -25,7 +24,7 @@ from gitops_ctl.sync.apply import WIDTH
 from gitops_ctl.sync.cluster import LiveCluster
 from gitops_ctl.sync.digestview import view_of
 from gitops_ctl.sync.model import Entry, OwnerId, View
-from gitops_ctl.sync.order import Deletion, in_deletion_waves
+from gitops_ctl.sync.order import Deletion
 from gitops_ctl.sync.prune import propagation_of
 
 T = TypeVar("T")
@@ -40,7 +39,7 @@ class Removed:
     """
 
     gone: list[ObjectId] = field(default_factory=list)
-    terminating: list[ObjectId] = field(default_factory=list)
+    terminating: dict[ObjectId, View] = field(default_factory=dict)
     failed: dict[ObjectId, str] = field(default_factory=dict)
     forbidden: set[ObjectId] = field(default_factory=set)
 
@@ -50,24 +49,16 @@ class Remover:
     """Where and as whom objects are removed.  `require` raises when the manager may not write any more."""
 
     cluster: LiveCluster
-    account: str
+    account: str | None
     require: Callable[[], None]
 
-    async def delete(self, doomed: Iterable[Deletion], *, own: NamespacedName | None) -> Removed:
-        """Delete in waves, as far as nothing waits for finalizers.  `own` is the Sync's account."""
-        result = Removed()
-        for wave in in_deletion_waves(doomed, account=own):
-            self.require()
-            await _in_parallel(wave, lambda item: self._delete_one(item, result))
-            if result.terminating or result.failed:
-                break
-        return result
+    async def delete(self, wave: Sequence[Deletion], result: Removed) -> None:
+        """Delete objects in parallel, and add what came of each to `result`."""
+        self.require()
+        await _in_parallel(wave, lambda item: self._delete_one(item, result))
 
     async def _delete_one(self, item: Deletion, result: Removed) -> None:
         entry, view = item.entry, item.view
-        if view is not None and view.terminating:
-            result.terminating.append(entry.id)
-            return
         uid = view.uid if view is not None else entry.uid
         try:
             path = (await self._resource(entry)).path(entry.id.namespace, entry.id.name)
@@ -82,15 +73,39 @@ class Remover:
             if isinstance(error, BlockedError):
                 result.forbidden.add(entry.id)
             return
-        (result.gone if left is None else result.terminating).append(entry.id)
+        remains = view_of(left) if left is not None else None
+        if remains is None:
+            result.gone.append(entry.id)
+        else:
+            result.terminating[entry.id] = remains
         if self.cluster.is_watched(entry.gvk):
-            self.cluster.note_removal(entry.id, entry.gvk, left=view_of(left) if left is not None else None, uid=uid)
+            self.cluster.note_removal(entry.id, entry.gvk, left=remains, uid=uid)
 
     async def _resource(self, entry: Entry) -> Resource:
         try:
             return await self.cluster.mapper.resource(self.cluster.served_as(entry.gvk))
         except KindNotServed:
             return await self.cluster.mapper.group_kind(entry.id.group_kind)
+
+    async def fetch(self, entry: Entry) -> JsonObject | None:
+        """Return the live object; None when it or its kind is gone."""
+        try:
+            path = (await self._resource(entry)).path(entry.id.namespace, entry.id.name)
+            return await self.cluster.client.find(path, account=self.account)
+        except KindNotServed:
+            return None
+
+    async def list_objects(
+        self, kind: GroupKind, namespace: str, *, metadata_only: bool = False
+    ) -> dict[ObjectId, JsonObject]:
+        """Return all objects of a kind, whoever made them; an empty `namespace` means all."""
+        resource = (await self.cluster.mapper.all()).preferred.get(kind)
+        if resource is None:
+            return {}
+        found = await self.cluster.client.collect(
+            resource.path(namespace), keep=lambda tree: tree, account=self.account, metadata_only=metadata_only
+        )
+        return {ObjectId(*kind, *NamespacedName.of(tree)): tree for tree in found.items}
 
     async def read(
         self, entries: Iterable[Entry], *, refused: dict[ObjectId, str] | None = None
@@ -100,10 +115,7 @@ class Remover:
 
         async def read_one(entry: Entry) -> None:
             try:
-                path = (await self._resource(entry)).path(entry.id.namespace, entry.id.name)
-                tree = await self.cluster.client.find(path, account=self.account)
-            except KindNotServed:
-                found[entry.id] = None
+                tree = await self.fetch(entry)
             except BlockedError as error:
                 if refused is not None:
                     refused[entry.id] = error.message

@@ -12,8 +12,8 @@ from typing import Final
 from gitops_ctl.api.sync import SHOWN
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import Condition, cut, listed, merge_conditions
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, cut, listed, merge_conditions
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at, text_at
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.sync.model import Held, Recreated
@@ -48,11 +48,12 @@ class Drifted:
 
 @dataclass(frozen=True, slots=True)
 class PruneReport:
-    """The last removal that was carried out."""
+    """The last removal that was carried out; `terminating` of its objects were not gone at once."""
 
     digest: str
     count: int
     consent_commit: str = ""
+    terminating: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +67,8 @@ class Outcome:
         complete: every object of the revision was tried or holds for a reason of its own.
         retrying: objects whose reason may go by itself.
         waiting: objects that are not healthy yet, with what they say; `failed` those that will not be, or not in time.
+        deferred, draining, terminating: removals that are not finished, as in `Pruned`.
+        awaits_deletion: the Sync is not Ready while deleted objects are still there.
         checked: health is asked for.
         troubles: kinds whose changes are not heard of.
     """
@@ -83,9 +86,13 @@ class Outcome:
     reported: bool = False
     fights: Mapping[ObjectId, str] = field(default_factory=dict)
     kept: Mapping[ObjectId, str] = field(default_factory=dict)
-    terminating: Sequence[ObjectId] = ()
+    deferred: Mapping[ObjectId, str] = field(default_factory=dict)
+    draining: Mapping[ObjectId, str] = field(default_factory=dict)
+    terminating: Mapping[ObjectId, str] = field(default_factory=dict)
+    awaits_deletion: bool = False
     prune_blocked: str = ""
     prune_failed: Mapping[ObjectId, str] = field(default_factory=dict)
+    prune_forbidden: bool = False
     pruned: PruneReport | None = None
     recreated: Sequence[Recreated] = ()
     checked: bool = False
@@ -97,7 +104,9 @@ class Outcome:
     requested: str = ""
 
 
-def status_of(outcome: Outcome, *, name: str, previous: JsonObject, generation: int, now: datetime) -> JsonObject:
+def status_of(
+    outcome: Outcome, *, name: str, previous: JsonObject, generation: int, now: datetime, namespace: str = ""
+) -> JsonObject:
     """The whole status after a pass.
 
     Args:
@@ -106,8 +115,9 @@ def status_of(outcome: Outcome, *, name: str, previous: JsonObject, generation: 
         previous: the status as it is stored; times and what this pass did not touch are taken over.
         generation: the generation that was read.
         now: wall clock.
+        namespace: of the Sync, for the commands that a message suggests.
     """
-    ready = _ready(outcome)
+    ready = _ready(outcome, sync=f"{name} -n {namespace}" if namespace else name)
     settled = ready.status != "Unknown"
     status: dict[str, JsonValue] = {
         "observedGeneration": generation if settled else int_at(previous, "observedGeneration"),
@@ -143,7 +153,7 @@ def _details(outcome: Outcome, *, name: str, previous: JsonObject, now: datetime
             "held": len(held),
             "drifted": len(drift),
             "unhealthy": unhealthy,
-            "kept": len(outcome.kept),
+            "kept": len(outcome.kept) + len(outcome.draining),
             "terminating": len(outcome.terminating),
         },
         "inventory": {"name": f"{name}-0", "shards": outcome.shards, "entries": outcome.entries},
@@ -210,20 +220,47 @@ def _drift_tree(item: Drifted, previous: JsonObject, now: datetime) -> JsonObjec
     }
 
 
-def _ready(outcome: Outcome) -> Condition:
-    """Ready, by the first thing that stands against it."""
+def describe_unwatched(troubles: Mapping[GroupVersionKind, str]) -> tuple[str, ...]:
+    """Name the kinds that are not watched; the server's long refusal is the same for each and would crowd out the remedy."""
+    return tuple(
+        f"{kind}: {'forbidden' if 'forbidden' in text else cut(text, limit=80)}"
+        for kind, text in sorted(troubles.items())
+    )
+
+
+def _ready(outcome: Outcome, *, sync: str) -> Condition:
+    """Ready, by the first thing that stands against it; whatever that is, unfinished removals are named too."""
     at = f" at {outcome.revision}" if outcome.revision else ""
+    unfinished = {**outcome.deferred, **outcome.draining, **outcome.terminating}
     against = next(((code, text) for code, text in _against(outcome) if text), None)
+    if against is not None and against[0] is ErrorCode.PRUNE_FAILED:
+        unfinished = {item: why for item, why in unfinished.items() if item not in outcome.prune_failed}
+    removals = f"; not pruned yet: {_mapped(unfinished)}" if unfinished else ""
     if against is not None:
-        return Condition("Ready", "False", against[0].reason, against[1])
+        code, text = against
+        is_forbidden = outcome.prune_forbidden or any(item.code is ErrorCode.FORBIDDEN for item in outcome.held)
+        remedy = f"; `gitops-ctl rights {sync}` prints the rights that its account needs" if is_forbidden else ""
+        is_hidden = outcome.prune_blocked and code is not ErrorCode.PRUNE_BLOCKED
+        consent = "; a prune also needs a consent: see the condition PruneBlocked" if is_hidden else ""
+        whole = code is ErrorCode.PRUNE_BLOCKED
+        message = text + removals if whole else _join(text, remedy + consent + removals)
+        return Condition("Ready", "False", code.reason, message)
     if outcome.progress or outcome.waiting or not outcome.complete:
         waits = f"waits for {_mapped(outcome.waiting)}" if outcome.waiting else f"is being applied{at}"
-        return Condition("Ready", "Unknown", PROGRESSING, outcome.progress or waits)
+        return Condition("Ready", "Unknown", PROGRESSING, _join(outcome.progress or waits, removals))
+    what = "1 object" if outcome.objects == 1 else f"{outcome.objects} objects"
+    if outcome.deferred or (outcome.terminating and outcome.awaits_deletion):
+        return Condition("Ready", "Unknown", PROGRESSING, f"applied {what}{at}{removals}")
     kept = f"; kept on purpose: {_mapped(outcome.kept)}" if outcome.kept else ""
     seen = f"; not watched: {listed(list(outcome.troubles))} ({NOT_WATCHED})" if outcome.troubles else ""
-    what = "1 object" if outcome.objects == 1 else f"{outcome.objects} objects"
     none = "" if outcome.objects else "; no document lies below spec.path"
-    return Condition("Ready", "True", SUCCEEDED, f"applied {what}{at}{none}{kept}{seen}")
+    return Condition("Ready", "True", SUCCEEDED, _join(f"applied {what}{at}{none}{removals}{kept}", seen))
+
+
+def _join(text: str, suffix: str) -> str:
+    """Shorten both parts so that a long text cannot push its suffix out of the condition."""
+    suffix = cut(suffix, limit=max(MESSAGE_LIMIT // 2, MESSAGE_LIMIT - len(text)))
+    return cut(text, limit=MESSAGE_LIMIT - len(suffix)) + suffix
 
 
 def _against(outcome: Outcome) -> Iterator[tuple[ErrorCode, str]]:

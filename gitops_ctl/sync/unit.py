@@ -48,6 +48,7 @@ class Memory:
         judged: health by an expression, for a version of an object.
         notes: what differs in a drifted object, for a version of it; None if an apply would change nothing.
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
+        consented: those of them that need a consent and have it, by the digest in `consent`.
         unlisted_s: since when each entry is without a document, on the boot clock.
         unhealthy_since_s: since when each object is waited for, on the boot clock.
         waits: the last pass left objects that are not healthy yet.
@@ -71,6 +72,8 @@ class Memory:
     judged: dict[ObjectId, tuple[str, Health]] = field(default_factory=dict)
     notes: dict[ObjectId, tuple[str, Drifted | None]] = field(default_factory=dict)
     permitted: frozenset[tuple[ObjectId, str]] = frozenset()
+    consent: str = ""
+    consented: frozenset[tuple[ObjectId, str]] = frozenset()
     unlisted_s: dict[ObjectId, float] = field(default_factory=dict)
     wait_key: tuple[object, ...] = ()
     unhealthy_since_s: dict[ObjectId, float] = field(default_factory=dict)
@@ -95,6 +98,11 @@ class Memory:
         wait_s = min(RETRY_CAP_S, RETRY_S * 2.0 ** min(times - 1, 10)) if retry else interval_s
         self.held[item] = (held, tried)
         self.retries[item] = Retry(now_s + wait_s, times)
+
+    def retry_held(self, *, now_s: float) -> None:
+        """Make every refused object due now."""
+        for retry in self.retries.values():
+            retry.due_s = now_s
 
     def release(self, item: ObjectId) -> None:
         """An object is applied, or gone from Git."""

@@ -1,12 +1,12 @@
 """One prune from the guards to what it deletes: which sets may go, and for how long a permission holds."""
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from typing import Any
 
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.sync.model import Entry, View
 from gitops_ctl.sync.order import Deletion
-from gitops_ctl.sync.prune import PruneSpec
+from gitops_ctl.sync.prune import PruneFacts, PruneSpec
 from gitops_ctl.sync.removal import Pruned, Removal, remove_unlisted
 from gitops_ctl.sync.remove import Removed
 from gitops_ctl.sync.unit import Memory
@@ -30,11 +30,9 @@ class Refusing:
     def __init__(self) -> None:
         self.tried: list[list[str]] = []
 
-    async def delete(self, doomed: Iterable[Deletion], *, own: NamespacedName | None) -> Removed:
-        del own
-        items = list(doomed)
-        self.tried.append([item.entry.id.name for item in items])
-        return Removed(failed={item.entry.id: "forbidden" for item in items})
+    async def delete(self, wave: Sequence[Deletion], result: Removed) -> None:
+        self.tried.append([item.entry.id.name for item in wave])
+        result.failed |= {item.entry.id: "forbidden" for item in wave}
 
 
 def entries(*numbers: int) -> list[Entry]:
@@ -43,15 +41,13 @@ def entries(*numbers: int) -> list[Entry]:
 
 async def removed(remover: Any, memory: Memory, *numbers: int) -> Pruned:
     removal = Removal(
-        owner=OWNER,
-        remover=remover,
-        see=lambda entry: View(entry.uid, "1", "", OWNER.mark(entry.id)),
-        listed_elsewhere=lambda _item: False,
-        spec=PruneSpec(enabled=True),
-        own=NamespacedName("lab", "applier"),
-        remaining=TOTAL - len(numbers),
+        PruneFacts(OWNER, lambda entry: View(entry.uid, "1", "", OWNER.mark(entry.id)), lambda _item: False),
+        remover,
+        PruneSpec(enabled=True, allow_empty=True, skipped=frozenset({"InUse"})),
+        NamespacedName("lab", "applier"),
+        entries={entry.id: entry for entry in entries(*range(TOTAL))},
     )
-    return await remove_unlisted(removal, entries(*numbers), memory=memory, total=TOTAL)
+    return await remove_unlisted(removal, entries(*numbers), memory=memory)
 
 
 async def test_small_sets_that_could_not_go_one_after_another_are_no_permission_for_all_of_them() -> None:

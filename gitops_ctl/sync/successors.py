@@ -1,0 +1,141 @@
+"""Decides which objects that left Git must wait because their possible replacement is held.
+
+Git does not record renames, so any held object that is new may replace an old one of its kind, name or file.  The exception
+is a new object that the server refuses only because the old one exists: then the old one has to go first.
+"""
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from posixpath import basename
+from typing import Final
+
+from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at
+from gitops_ctl.sync.model import Desired, DesiredState, Entry, Held
+from gitops_ctl.sync.order import BINDINGS, RBAC_GROUP, WORKLOADS
+from gitops_ctl.sync.references import SECRET, SERVICE
+from gitops_ctl.sync.remove import Remover
+
+ROUTES: Final = frozenset(
+    {GroupKind("networking.k8s.io", "Ingress"), GroupKind("gateway.networking.k8s.io", "HTTPRoute")}
+)
+_FAMILIES: Final = (
+    WORKLOADS,
+    BINDINGS,
+    ROUTES,
+    frozenset({GroupKind(RBAC_GROUP, "Role"), GroupKind(RBAC_GROUP, "ClusterRole")}),
+)
+"""Kinds that can do each other's job."""
+
+_TAKEN: Final = re.compile(r"already|duplicate|conflict", re.IGNORECASE)
+_QUOTA: Final = re.compile(r"exceeded quota: \S+ requested: (\S+), used: (\S+), limited: (\S+)")
+_NO_COUNT: Final = re.compile(r"cpu|memory|storage|^requests\.|^limits\.|^hugepages-")
+
+
+def may_replace(held: Held, old: Entry, *, is_new: bool) -> bool:
+    """Return True if the held object may be the successor of `old`; `is_new` when it was never applied."""
+    if held.code is ErrorCode.ENCRYPTED:  # its kind and name may be unreadable
+        return old.id.group_kind == SECRET or _stem(held.file) == _stem(old.file)
+    if held.file and held.file == old.file:
+        return True
+    kinds = {held.id.group_kind, old.id.group_kind}
+    is_alike = held.id.kind == old.id.kind or any(kinds <= family for family in _FAMILIES)
+    return is_new and (is_alike or held.id.name == old.id.name)
+
+
+def _stem(file: str) -> str:
+    return basename(file).partition(".")[0]
+
+
+async def find_replaced(
+    going: Collection[Entry],
+    *,
+    held: Collection[Held],
+    state: DesiredState,
+    entries: Mapping[ObjectId, Entry],
+    remover: Remover,
+) -> dict[ObjectId, str]:
+    """Return those of `going` that wait for a held object, each with the reason."""
+    waiting: dict[ObjectId, str] = {}
+    in_the_way: set[ObjectId] = set()
+    by_kind: dict[GroupKind, list[Entry]] = {}
+    for old in going:
+        by_kind.setdefault(old.id.group_kind, []).append(old)
+    undecided = list(going)
+    for one in sorted(held, key=lambda item: item.id):
+        alike = by_kind.get(one.id.group_kind, [])
+        if rivals := await _find_rivals(one, alike, desired=state.objects.get(one.id), remover=remover):
+            in_the_way |= rivals
+        elif not (lacks_only_quota(one) and any(old.id.namespace == one.id.namespace for old in alike)):
+            is_new = one.id not in entries or not entries[one.id].uid
+            name = one.file if one.code is ErrorCode.ENCRYPTED else one.id
+            reason = f"{name} is held and may replace it"
+            waiting |= {old.id: reason for old in undecided if may_replace(one, old, is_new=is_new)}
+            undecided = [old for old in undecided if old.id not in waiting]
+    return {item: reason for item, reason in waiting.items() if item not in in_the_way}
+
+
+def lacks_only_quota(held: Held) -> bool:
+    """Return True if a full quota on the number of objects refused it, so that deleting one makes room.
+
+    Quota is the last admission step: the object has passed validation.
+    """
+    found = _QUOTA.search(held.message)
+    if found is None:
+        return False
+    requested, used, limited = (dict(re.findall(r"([^,=]+)=(\d+)(?:,|$)", part)) for part in found.groups())
+    return len(requested) == found[1].count("=") and all(
+        not _NO_COUNT.search(name) and name in used and used[name] == limited.get(name) for name in requested
+    )
+
+
+async def _find_rivals(
+    held: Held, alike: Sequence[Entry], *, desired: Desired | None, remover: Remover
+) -> set[ObjectId]:
+    """Return the old objects that hold something unique which the refused one asks for."""
+    if desired is None or not alike or held.code is not ErrorCode.APPLY_REFUSED or not _TAKEN.search(held.message):
+        return set()
+    if held.id.group_kind == SERVICE:
+        try:
+            return await _find_rival_services(desired, alike, remover)
+        except GitopsError:
+            return set()
+    # Admission names the holder of, say, an Ingress host or the default PriorityClass.
+    words = {word.rstrip(".") for word in re.findall(r"[\w./-]+", held.message)}
+    return {old.id for old in alike if f"{old.id.namespace}/{old.id.name}".lstrip("/") in words}
+
+
+async def _find_rival_services(desired: Desired, alike: Sequence[Entry], remover: Remover) -> set[ObjectId]:
+    """The server allocates ports and addresses before it validates, so a dry run without them shows any other fault."""
+    wanted, taken, rivals = _read_allocations(desired.tree), set[JsonValue](), set[ObjectId]()
+    for old in alike if wanted else ():
+        if shared := wanted & _read_allocations(await remover.fetch(old) or {}):
+            taken |= shared
+            rivals.add(old.id)
+    if rivals:
+        cluster, item = remover.cluster, desired.id
+        path = (await cluster.mapper.resource(desired.gvk)).path(item.namespace, item.name)
+        body = _drop_allocations(desired.body(), taken)
+        await cluster.client.apply(path, body, manager=FIELD_MANAGER, dry_run=True, account=remover.account)
+    return rivals
+
+
+def _read_allocations(service: JsonObject) -> set[JsonValue]:
+    spec = object_at(service, "spec")
+    ports = (port.get("nodePort") for port in objects_at(spec, "ports"))
+    found = (spec.get("clusterIP"), spec.get("healthCheckNodePort"), *list_at(spec, "clusterIPs"), *ports)
+    return {value for value in found if isinstance(value, (int, str)) and value not in (0, "", "None")}
+
+
+def _drop_allocations(service: JsonObject, taken: set[JsonValue]) -> JsonObject:
+    def drop(tree: JsonObject, *names: str) -> dict[str, JsonValue]:
+        return {key: value for key, value in tree.items() if key not in names or value not in list(taken)}
+
+    spec = drop(object_at(service, "spec"), "clusterIP", "healthCheckNodePort")
+    spec["ports"] = [drop(port, "nodePort") for port in objects_at(spec, "ports")]
+    if any(address in list(taken) for address in list_at(spec, "clusterIPs")):
+        spec = {key: value for key, value in spec.items() if key not in ("clusterIP", "clusterIPs")}
+    return {**service, "spec": spec}
