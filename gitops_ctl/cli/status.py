@@ -95,7 +95,7 @@ def _write_details(item: JsonObject) -> None:
     rejected = object_at(item, "rejected")
     if rejected:
         say("", f"{place}: refused commit {text_at(rejected, 'commit')[:12]}")
-        for name in ("reason", "path", "verb", "rule", "hint"):
+        for name in ("reason", "person", "key", "path", "verb", "rule", "hint"):
             if text_at(rejected, name):
                 say(f"  {name + ':':<8}{text_at(rejected, name)}")
     held = objects_at(item, "held")
