@@ -6,12 +6,13 @@ here: a consent counts as it is written.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
-from typing import Final, TypeVar
+from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, ANNOTATION_RECREATE, FIELD_MANAGER
+from gitops_ctl.api.names import ANNOTATION_ALLOW_PRUNE, ANNOTATION_RECREATE
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.cli.comparison import (
     Action,
@@ -25,21 +26,24 @@ from gitops_ctl.cli.comparison import (
 )
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
-from gitops_ctl.core.errors import BlockedError, GitopsError, NotFound, TerminalError
+from gitops_ctl.core.errors import BlockedError, NotFound, TerminalError, TransientError
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.identity import uncommitted
 from gitops_ctl.documents.shape import Flaw
-from gitops_ctl.kube.answers import FieldConflict, KindNotServed, NamespaceMissing, ServerRefused
+from gitops_ctl.kube.answers import FieldConflict, KindNotServed, NamespaceMissing, ServerRefused, WebhookFailed
 from gitops_ctl.kube.mapper import Discovery
-from gitops_ctl.sync.apply import encoded_body
+from gitops_ctl.sync.apply import Target, preview_apply
 from gitops_ctl.sync.cluster import LiveCluster
 from gitops_ctl.sync.declared import terms_of
-from gitops_ctl.sync.digestview import our_fields, view_of
-from gitops_ctl.sync.fieldpath import owns
+from gitops_ctl.sync.digestview import view_of
+from gitops_ctl.sync.earlier import Earlier
+from gitops_ctl.sync.expiry import is_expired
 from gitops_ctl.sync.holding import judged
 from gitops_ctl.sync.listing import Listing
-from gitops_ctl.sync.model import UNSEEN, Desired, DesiredState, Entry, Mode, OwnerId, Seen
+from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Mode, OwnerId, Seen, Why
+from gitops_ctl.sync.outage import require_server
 from gitops_ctl.sync.prune import PruneFacts, Survivors, candidates, declared_beside, guard, survivors
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
@@ -47,8 +51,6 @@ WIDTH: Final = 16
 """Objects that are asked for at a time."""
 
 _NAMESPACE: Final = GroupKind("", "Namespace")
-ValueT = TypeVar("ValueT")
-AnswerT = TypeVar("AnswerT")
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,27 +101,10 @@ async def compare(question: Question) -> Comparison:
     items = list(waiting_items(state, question.entries))
     if not state.unit_held:
         asked = [desired for desired in state.objects.values() if desired.mode is not Mode.IGNORE]
-        items += await _bounded(asked, work.judge)
+        items += await map_bounded(work.judge, asked, width=WIDTH)
     removals = await work.removals()
     key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
     return Comparison(key, in_order([*items, *removals.items]), removals)
-
-
-async def _bounded(values: Iterable[ValueT], ask: Callable[[ValueT], Awaitable[AnswerT]]) -> list[AnswerT]:
-    """The answers, `WIDTH` questions at a time."""
-    waiting, answers = iter(tuple(values)), list[AnswerT]()
-
-    async def work() -> None:
-        for value in waiting:
-            answers.append(await ask(value))
-
-    try:
-        async with asyncio.TaskGroup() as group:
-            for _ in range(WIDTH):
-                group.create_task(work())
-    except* GitopsError as errors:
-        raise errors.exceptions[0] from None
-    return answers
 
 
 def refused_item(desired: Desired, error: ServerRefused, *, as_sync: bool) -> Item:
@@ -138,6 +123,11 @@ class _Comparing:
         self._state = state
         self._others: Mapping[ObjectId, set[OwnerId]] | None = None
         self._lock = asyncio.Lock()
+        sync = question.sync
+        self._earlier = Earlier(
+            partial(question.listing.asked_at, sync=sync, revision=question.revision, discovery=discovery),
+            commits=(sync.status.last_attempted_revision or "", sync.status.last_applied_revision or ""),
+        )
 
     async def judge(self, desired: Desired) -> Item:
         """What would become of one declared object.
@@ -151,7 +141,11 @@ class _Comparing:
             return self._without_ground(desired, error)
         except ServerRefused as error:
             return refused_item(desired, error, as_sync=self._question.account is not None)
-        except (BlockedError, TerminalError) as error:
+        except WebhookFailed as error:
+            return _held(desired, ErrorCode.APPLY_REFUSED, error.message)
+        except (BlockedError, TerminalError, TransientError) as error:
+            if isinstance(error, TransientError):
+                await require_server(self._question.cluster.client)
             return item_of(desired, Action.UNKNOWN, reason=error.code.reason, message=error.message)
 
     def _without_ground(self, desired: Desired, error: NotFound) -> Item:
@@ -175,6 +169,8 @@ class _Comparing:
             return waits
         if isinstance(found, Flaw):
             return _held(desired, found.code, found.message)
+        if is_expired(desired, self._question.entries.get(desired.id), view_of(live) if live is not None else None):
+            return item_of(desired, Action.SAME)
         if live is not None and desired.mode is Mode.IF_NOT_PRESENT:
             return item_of(desired, Action.SAME)
         return await self._answered(found, live, path)
@@ -182,7 +178,7 @@ class _Comparing:
     async def _answered(self, desired: Desired, live: JsonObject | None, path: str) -> Item:
         """The item by the server's answer to a dry run."""
         try:
-            return compared_item(desired, live, await self._dry_run_or_force(path, desired, live))
+            return compared_item(desired, live, await self._preview(desired, path))
         except FieldConflict as error:
             return _conflict(desired, error)
         except ServerRefused as error:
@@ -190,26 +186,25 @@ class _Comparing:
                 raise
             return _immutable(desired, error, uid=text_at(live, "metadata", "uid"))
 
-    async def _dry_run_or_force(self, path: str, desired: Desired, live: JsonObject | None) -> JsonObject:
-        try:
-            return await self._dry_run(path, desired)
-        except FieldConflict as error:
-            if not self._may_force(desired, live, error):
-                raise
-            return await self._dry_run(path, desired, force=True)
+    async def _preview(self, desired: Desired, path: str) -> JsonObject:
+        """Ask for the dry run with the manager's own rules on which fields may be taken by force."""
+        cluster, entry = self._question.cluster, self._question.entries.get(desired.id)
+        is_repair = entry is not None and entry.declared == desired.digest
+        action = Apply(desired, Why.DRIFTED if is_repair else Why.CHANGED, was_ours=is_repair)
+        target = Target(
+            client=cluster.client,
+            mapper=cluster.mapper,
+            clock=cluster.client.clock,
+            account=self._question.account,
+            before=self._find_last_applied,
+            lists=lambda _owner, _item: False,
+            go_on=lambda: True,
+        )
+        return await preview_apply(action, path=path, target=target)
 
-    async def _dry_run(self, path: str, desired: Desired, *, force: bool = False) -> JsonObject:
-        client, account = self._question.cluster.client, self._question.account
-        body = encoded_body(desired)
-        return await client.apply(path, body, manager=FIELD_MANAGER, force=force, dry_run=True, account=account)
-
-    def _may_force(self, desired: Desired, live: JsonObject | None, error: FieldConflict) -> bool:
-        """Whether the manager would take the fields: by mode, because they are drift, or because they are ours as well."""
-        entry = self._question.entries.get(desired.id)
-        if desired.mode is Mode.OVERRIDE or (entry is not None and entry.declared == desired.digest):
-            return True
-        ours = our_fields(live or EMPTY)
-        return all(owns(ours, cause.field) for cause in error.causes)
+    async def _find_last_applied(self, item: ObjectId) -> Desired | None:
+        entry = self._question.entries.get(item)
+        return await self._earlier.declared(item, digest=entry.declared) if entry is not None else None
 
     async def _stranger(self, desired: Desired, live: JsonObject) -> Item | None:
         """The item of an object that another Sync has and still asks for."""
@@ -237,7 +232,7 @@ class _Comparing:
         if not self._state.complete:
             text = "nothing is pruned while a document of the unit has an error"
             return Removals(tuple(_gone(entry.id, Action.KEPT, text) for entry in found), blocked=text)
-        seen = dict(await _bounded(found, self._see))
+        seen = dict(await map_bounded(self._see, found, width=WIDTH))
         others = await self.others()
         recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
         own = await self._question.listing.document_of(self._question.sync, discovery=self._discovery)

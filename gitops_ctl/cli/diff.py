@@ -39,7 +39,7 @@ from gitops_ctl.sync.inventory import InventoryStore, Unit, recorded_of
 from gitops_ctl.sync.listing import Listing, Load
 from gitops_ctl.sync.loading import CheckedLoader
 from gitops_ctl.sync.reconcile import account_of
-from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
+from gitops_ctl.trust.provenance import AcceptedRevisions
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
 
@@ -193,21 +193,23 @@ def _chosen(syncs: list[Sync], wish: Wish) -> Sync:
 def reader_of(directory: Path, *, revision: str) -> Load:
     """Reads the documents of a checkout below a folder: of its work tree, or of a commit.
 
+    An accepted revision that names a commit asks for that one instead: what the Sync applied before.
+
     Raises:
         GitopsError: `directory` is in no repository, or has no such commit.
     """
+    cache = DocumentCache()
+
+    def read_commit(commit: str, path: str) -> DocumentSet:
+        with open_checkout(directory) as found:
+            return load_set(found.store, tree=found.store.links(found.commit(commit)).tree, path=path, cache=cache)
+
     if not revision:
         root = repository_root(directory)
-        return lambda _revision, path: _work_tree(root, path)
-    cache = DocumentCache()
+        return lambda asked, path: read_commit(asked.commit, path) if asked.commit else _work_tree(root, path)
     with open_checkout(directory) as checkout:
-        tree = checkout.store.links(checkout.commit(revision)).tree
-
-    def read(_revision: AcceptedRevision, path: str) -> DocumentSet:
-        with open_checkout(directory) as found:
-            return load_set(found.store, tree=tree, path=path, cache=cache)
-
-    return read
+        chosen = checkout.commit(revision)
+    return lambda asked, path: read_commit(asked.commit or chosen, path)
 
 
 def _work_tree(root: Path, path: str) -> DocumentSet:

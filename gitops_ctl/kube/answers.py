@@ -62,6 +62,7 @@ _NEVER_QUOTES = (401, 403, 404, 409, 410, 429)
 """Answers whose text names objects, accounts and fields, and no values."""
 _UNDECLARED = re.compile(r"(?:^|\s)(\.[^\s:]+): ")
 _TOO_LARGE = ("etcdserver: request is too large", "trying to send message larger than max")
+_FAILED_WEBHOOK = re.compile(r'failed calling webhook "[^"]*"|admission webhook "[^"]*" denied the request')
 _ADMISSION = ("admission webhook", "violates PodSecurity", "ValidatingAdmissionPolicy")
 
 
@@ -98,6 +99,10 @@ class Gone(TransientError):
     """The version or the continue token is no longer known: read the list again."""
 
     code = ErrorCode.GONE
+
+
+class WebhookFailed(Unavailable):
+    """The API server works, but an admission webhook for this object does not.  Nothing was written."""
 
 
 class KindNotServed(NotFound):
@@ -201,7 +206,8 @@ def _message(status: int, answer: JsonObject, body: bytes, *, subject: str) -> s
     if about_secret and status not in _NEVER_QUOTES:
         # The text may quote the refused value (H22): of a Secret only the fields and what is wrong are shown.
         fields = [text_at(cause, "field") for cause in objects_at(details, "causes") if text_at(cause, "field")]
-        said = [phrase for phrase in _VALUE_FREE if phrase in text] or [text_at(answer, "reason") or f"status {status}"]
+        said = [phrase for phrase in _VALUE_FREE if phrase in text] + _FAILED_WEBHOOK.findall(text)[:1]
+        said = said or [text_at(answer, "reason") or f"status {status}"]
         where = listed([*fields, *_UNDECLARED.findall(text)])
         return f"the Secret is refused: {', '.join(said)}{f' at {where}' if where else ''}"
     return cut(redact_text(text or f"HTTP status {status}"), limit=MESSAGE_LIMIT)
@@ -220,7 +226,8 @@ def _failed(answer: _Answer) -> GitopsError:
         return answer.refused(dropped_version=dropped[1])
     if answer.status == 501 or any(text in answer.message for text in _TOO_LARGE):
         return answer.refused()
-    return Unavailable(answer.message, subject=answer.subject, retry_after_s=answer.retry_after_s)
+    kind = WebhookFailed if _FAILED_WEBHOOK.search(answer.message) else Unavailable
+    return kind(answer.message, subject=answer.subject, retry_after_s=answer.retry_after_s)
 
 
 def _unexpected(answer: _Answer) -> GitopsError:

@@ -21,7 +21,7 @@ from yarl import URL
 import gitops_ctl
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited, ReplyLost, TransientError, Unavailable
-from gitops_ctl.kube.answers import Gone, Unauthenticated, classify
+from gitops_ctl.kube.answers import Gone, Unauthenticated, WebhookFailed, classify
 from gitops_ctl.kube.config import ClusterConfig
 
 CONNECT_S: Final = 5.0
@@ -175,6 +175,8 @@ class Exchange:
             except TransientError as error:
                 if not call.safe or isinstance(error, Gone) or attempt >= self.limits.attempts or self._is_closed():
                     raise
+                if isinstance(error, WebhookFailed):
+                    raise  # each attempt may last for the webhook's timeout, while other objects wait
                 if (error.retry_after_s or 0.0) > DELAY_CAP_S:
                     raise  # a long wait is for the work queue, where it holds no worker
                 delay = retry_delay(attempt, retry_after_s=error.retry_after_s, draw=self.draw())

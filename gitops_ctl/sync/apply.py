@@ -1,27 +1,27 @@
 """Server-side apply of one object and of one wave (gitops.md, section 7).
 
 The first request never forces.  What the server answers decides: a conflict about fields that were ours is drift and is
-forced, any other holds the object; an immutable field needs a signed consent for the live UID; a namespace or a kind that is
+forced, as is one that changes no value; any other holds the object; an immutable field needs a signed consent for the live UID; a namespace or a kind that is
 not there is waited for.  An error belongs to one object, and the others go on.
 """
 
-import asyncio
 import contextlib
 from collections.abc import Awaitable, Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Final
-
-import msgspec
 
 from gitops_ctl.api.names import ANNOTATION_RECREATE, FIELD_MANAGER
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
-from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, TransientError, Unavailable
+from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, TransientError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
+from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.kube.answers import (
     AlreadyExists,
+    FieldCause,
     FieldConflict,
     KindNotServed,
     NamespaceMissing,
@@ -34,8 +34,12 @@ from gitops_ctl.sync.desired import is_consented
 from gitops_ctl.sync.digestview import our_fields, view_of
 from gitops_ctl.sync.fieldpath import declares, owns
 from gitops_ctl.sync.model import Applied, Apply, Desired, Entry, Held, Mode, OwnerId, View, Why
+from gitops_ctl.sync.nulls import send_with_accepted_nulls
+from gitops_ctl.sync.outage import OutageDetector
+from gitops_ctl.sync.preview import ApplyPreview
 from gitops_ctl.sync.prune import propagation_of
-from gitops_ctl.sync.takeover import migration_patch, needs_takeover, takeover_patch
+from gitops_ctl.sync.takeover import build_claim_patch, migration_patch, needs_takeover, takeover_patch
+from gitops_ctl.sync.unions import find_leftovers
 
 WIDTH: Final = 32
 """Applies of one stage at a time: half of what a client sends at once, so that one slow Sync leaves room for others (ADR 21)."""
@@ -46,13 +50,8 @@ NOT_SERVED_YET_S: Final = (0.05, 0.1, 0.2, 0.4, 0.8)
 RECREATION_S: Final = 10.0
 """How long an object may take to go before the pass goes on without it."""
 
-OUTAGE: Final = 16
-"""So many transient failures without one success in between mean that the server is away."""
-
 TAKEOVERS: Final = 5
 """How often the take-over from client-side tools is tried while somebody else writes to the object."""
-
-_encode: Final = msgspec.json.Encoder().encode
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,29 +78,8 @@ class Target:
     view: Callable[[Desired, JsonObject], View] = lambda _desired, tree: view_of(tree)
 
 
-@dataclass(slots=True)
-class Outage:
-    """Counts failures in a row, over all requests of one pass."""
-
-    failures: int = 0
-    last: GitopsError | None = None
-
-    def note(self, applied: Applied) -> None:
-        self.failures = self.failures + 1 if applied.transient else 0
-        if self.failures >= OUTAGE:
-            raise Unavailable(
-                applied.held.message if applied.held else "the API server does not answer",
-                code=ErrorCode.CLUSTER_UNREACHABLE,
-            )
-
-
 _MIXED = "the document does not fit what was edited by hand; undo that edit, or delete the object: "
 """An apply leaves the fields of others alone, and an entry of a list whose key was edited is theirs."""
-
-
-def encoded_body(desired: Desired) -> bytes:
-    """The JSON that is sent for an object."""
-    return _encode(desired.body())
 
 
 async def apply_wave(
@@ -109,7 +87,7 @@ async def apply_wave(
     *,
     target: Target,
     done: Callable[[Applied], None],
-    outage: Outage,
+    outage: OutageDetector,
     width: int = WIDTH,
 ) -> None:
     """Apply a wave, `width` objects at a time; `done` hears of each, in the order in which they end.
@@ -119,22 +97,14 @@ async def apply_wave(
     Raises:
         Unavailable: the server does not answer; objects that were not tried are not reported.
     """
-    waiting = iter(actions)
 
-    async def work() -> None:
-        for action in waiting:
-            if not target.go_on():
-                return
+    async def apply(action: Apply) -> None:
+        if target.go_on():
             applied = await apply_one(action, target=target)
             done(applied)
-            outage.note(applied)
+            await outage.record(transient=applied.transient)
 
-    try:
-        async with asyncio.TaskGroup() as group:
-            for _ in range(min(width, len(actions))):
-                group.create_task(work())
-    except* GitopsError as errors:
-        raise errors.exceptions[0] from None
+    await map_bounded(apply, actions, width=width)
 
 
 async def apply_one(action: Apply, *, target: Target) -> Applied:
@@ -189,7 +159,7 @@ class _Attempt:
                     live = self.target.view(desired, found)
                     return Applied(self.action, live if live.owner == desired.owner.mark(desired.id) else None)
         await self._make_safe(path)
-        return await self._apply(path, encoded_body(desired), resource)
+        return await self._apply(path, desired.body(), resource)
 
     async def _make_safe(self, path: str) -> None:
         """What has to come before the document; whether the object is there is read from the server itself."""
@@ -198,7 +168,7 @@ class _Attempt:
             return
 
         async def send(body: JsonObject, manager: str) -> JsonObject:
-            return await self._send(path, _encode(body), manager=manager)
+            return await self._send(path, body, manager=manager)
 
         live = await self.target.client.find(path, account=self.target.account)
         if live is None:
@@ -213,32 +183,47 @@ class _Attempt:
             return None
         return _held(self.action, ErrorCode.OWNED_ELSEWHERE, f"belongs to Sync {owner.key}: owner id {owner}")
 
-    async def _apply(self, path: str, body: bytes, resource: Resource) -> Applied:
+    async def _apply(self, path: str, body: JsonObject, resource: Resource) -> Applied:
         try:
-            answer = await self._send_or_force(path, body, resource)
+            answer = await self._send_or_switch(path, body, resource)
         except FieldConflict as error:
             return self._conflict(error)
         except ServerRefused as error:
             if error.immutable_fields:
                 return await self._recreate(path, body, resource, error)
             raise
-        if self.action.why is Why.NEW and needs_takeover(answer):
+        if needs_takeover(answer, is_new=self.action.why is Why.NEW):
             try:
                 answer = await self._take_over(path, body, answer)
             except FieldConflict as error:
                 return self._conflict(error, retry=True)
         return Applied(self.action, self.target.view(self.action.desired, answer), took_from=self.took_from)
 
-    async def _send_or_force(self, path: str, body: bytes, resource: Resource) -> JsonObject:
+    async def _send_or_switch(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
+        """Apply; if only the leftovers of a union stand in the way, claim them so that the same apply removes them."""
+        client, account = self.target.client, self.target.account
+        try:
+            return await self._send_or_force(path, body, resource)
+        except ServerRefused as error:
+            live = await client.find(path, account=account) if error.fields and not error.immutable_fields else None
+            preview = _build_preview(self.action, path, self.target)
+            if live is None or not (
+                leftovers := find_leftovers(error, body=body, live=live, may_take=preview.may_take)
+            ):
+                raise
+        await preview.apply_without(leftovers, body=body, live=live)  # claim nothing for a body that is refused anyway
+        await client.patch_json(path, build_claim_patch(live, leftovers), manager=FIELD_MANAGER, account=account)
+        return await self._send_or_force(path, body, resource)
+
+    async def _send_or_force(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
         try:
             return await self._send_migrated(path, body, resource)
         except FieldConflict as error:
-            if not await self._may_force(error, path):
-                raise
-            self.took_from = tuple(sorted({cause.manager for cause in error.causes if cause.manager}))
+            taken = await authorize_force(self.action, error, path=path, target=self.target)
+            self.took_from = tuple(sorted({cause.manager for cause in taken if cause.manager}))
             return await self._send(path, body, force=True)
 
-    async def _send_migrated(self, path: str, body: bytes, resource: Resource) -> JsonObject:
+    async def _send_migrated(self, path: str, body: JsonObject, resource: Resource) -> JsonObject:
         """Apply; where the managers' entries name a version that is gone, after they were renamed (S11)."""
         dropped: set[str] = set()
         while True:
@@ -251,12 +236,15 @@ class _Attempt:
                 if not await self._migrate(path, resource, dropped=dropped):
                     raise
 
-    async def _send(self, path: str, body: bytes, *, force: bool = False, manager: str = FIELD_MANAGER) -> JsonObject:
+    async def _send(
+        self, path: str, body: JsonObject, *, force: bool = False, manager: str = FIELD_MANAGER
+    ) -> JsonObject:
         """Apply, with some patience for a path that is not served yet, and once more after a lost race."""
         client, account = self.target.client, self.target.account
+        send = partial(client.apply, path, manager=manager, force=force, account=account)
         for wait_s in (*NOT_SERVED_YET_S, 0.0):
             try:
-                return await client.apply(path, body, manager=manager, force=force, account=account)
+                return await send_with_accepted_nulls(send, body)
             except KindNotServed:
                 if not wait_s:
                     await self.target.mapper.refresh()
@@ -270,25 +258,11 @@ class _Attempt:
                 await self.target.clock.sleep(wait_s)
         raise AssertionError("the last round returns or raises")
 
-    async def _may_force(self, error: FieldConflict, path: str) -> bool:
-        """Whether every field in conflict was ours before, or the document asks for all of them."""
-        if self.action.was_ours or self.action.desired.mode is Mode.OVERRIDE:
-            return True
-        before = await self.target.before(self.action.id)
-        sent = before.body() if before is not None else EMPTY
-        others = [cause.field for cause in error.causes if not declares(sent, cause.field)]
-        if not others:
-            return True
-        # A field that somebody applied with the value that we had applied is still in our entry.
-        live = await self.target.client.find(path, account=self.target.account)
-        ours = our_fields(live or EMPTY)
-        return all(owns(ours, field) for field in others)
-
     def _conflict(self, error: FieldConflict, *, retry: bool = False) -> Applied:
         fields = listed([f"{cause.field} of {cause.manager or 'another manager'}" for cause in error.causes])
         return _held(self.action, ErrorCode.FIELD_CONFLICT, f"would take {fields}", retry=retry)
 
-    async def _take_over(self, path: str, body: bytes, answer: JsonObject) -> JsonObject:
+    async def _take_over(self, path: str, body: JsonObject, answer: JsonObject) -> JsonObject:
         """Make the fields of client-side tools ours and apply again, so that those go which Git does not declare."""
         client, account = self.target.client, self.target.account
         for _ in range(TAKEOVERS):
@@ -317,7 +291,7 @@ class _Attempt:
             await client.patch_json(path, patch, manager=FIELD_MANAGER, account=account)
         return bool(patch)
 
-    async def _recreate(self, path: str, body: bytes, resource: Resource, error: ServerRefused) -> Applied:
+    async def _recreate(self, path: str, body: JsonObject, resource: Resource, error: ServerRefused) -> Applied:
         """Delete and create again, when a signed consent names the live UID and the new object would be accepted."""
         client, account, desired = self.target.client, self.target.account, self.action.desired
         live = await client.find(path, account=account)
@@ -328,8 +302,9 @@ class _Attempt:
             return _held(self.action, ErrorCode.RECREATE_REQUIRED, text)
         collection = resource.path(desired.id.namespace)
         # The name is taken by the object that goes; a body that would be refused never gets as far as that check (S08).
+        create = partial(client.create, collection, manager=FIELD_MANAGER, dry_run=True, account=account)
         with contextlib.suppress(AlreadyExists):
-            await client.create(collection, body, manager=FIELD_MANAGER, dry_run=True, account=account)
+            await send_with_accepted_nulls(create, body)
         view = view_of(live or {})
         propagation = propagation_of(Entry(desired.id, desired.gvk.version, uid), view)
         await client.delete(path, uid=uid, propagation=propagation, account=account)
@@ -349,31 +324,64 @@ class _Attempt:
             await self.target.clock.sleep(0.1)
 
 
+async def authorize_force(action: Apply, error: FieldConflict, *, path: str, target: Target) -> Sequence[FieldCause]:
+    """Return the fields that a forced apply takes back from other managers.
+
+    Force is allowed for fields that were ours, for fields whose values it leaves as they are, and where the document asks for it.
+
+    Raises:
+        FieldConflict: it would change a field of another manager.
+    """
+    if _may_take_all(action):
+        return error.causes
+    before = await target.before(action.id)
+    sent = before.body() if before is not None else EMPTY
+    others = [cause.field for cause in error.causes if not declares(sent, cause.field)]
+    if others:
+        # A field that somebody applied with the value that we had applied is still in our entry.
+        live = await target.client.find(path, account=target.account) or EMPTY
+        others = [field for field in others if not owns(our_fields(live), field)]
+        preview = _build_preview(action, path, target)
+        if others and (changed := await preview.find_changed(others, body=action.desired.body(), live=live)):
+            causes = tuple(cause for cause in error.causes if cause.field in changed)
+            raise FieldConflict(error.message, causes=causes, subject=error.subject) from error
+    return [cause for cause in error.causes if cause.field not in others]
+
+
+async def preview_apply(action: Apply, *, path: str, target: Target) -> JsonObject:
+    """Return the object as `apply_one` would leave it, without changing anything.
+
+    Raises:
+        GitopsError: the server refuses the object, or cannot be asked.
+    """
+    preview, body = _build_preview(action, path, target), action.desired.body()
+    try:
+        return await preview.apply(body)
+    except FieldConflict as error:
+        await authorize_force(action, error, path=path, target=target)
+        return await preview.apply(body, force=True)
+
+
+def _may_take_all(action: Apply) -> bool:
+    return action.was_ours or action.desired.mode is Mode.OVERRIDE
+
+
+def _build_preview(action: Apply, path: str, target: Target) -> ApplyPreview:
+    return ApplyPreview(target.client, path, target.account, may_take=_may_take_all(action))
+
+
 async def dry_run_wave(actions: Iterable[Apply], *, target: Target, width: int = WIDTH) -> tuple[Applied, ...]:
     """Ask the server about a wave without changing anything; the answer lists the objects that it refuses."""
-    refused: list[Applied] = []
-    waiting = iter(tuple(actions))
 
-    async def ask(action: Apply) -> None:
+    async def ask(action: Apply) -> Applied | None:
         desired = action.desired
-        resource = await target.mapper.resource(desired.gvk)
-        path = resource.path(desired.id.namespace, desired.id.name)
         try:
-            await target.client.apply(
-                path, encoded_body(desired), manager=FIELD_MANAGER, dry_run=True, account=target.account
-            )
-        except ServerRefused as error:
-            if not error.immutable_fields:
-                refused.append(_held(action, ErrorCode.APPLY_REFUSED, f"dry run: {error.message}"))
+            path = (await target.mapper.resource(desired.gvk)).path(desired.id.namespace, desired.id.name)
+            await _build_preview(action, path, target).apply(desired.body())
+        except GitopsError as error:
+            # The apply itself meets any other error and says so.
+            if isinstance(error, ServerRefused) and not error.immutable_fields:
+                return _held(action, ErrorCode.APPLY_REFUSED, f"dry run: {error.message}")
+        return None
 
-    async def work() -> None:
-        for action in waiting:
-            try:
-                await ask(action)
-            except GitopsError:
-                continue  # the apply itself meets the same error and says so
-
-    async with asyncio.TaskGroup() as group:
-        for _ in range(width):
-            group.create_task(work())
-    return tuple(refused)
+    return tuple(refused for refused in await map_bounded(ask, actions, width=width) if refused is not None)

@@ -4,19 +4,22 @@ A wave waits for nothing but what it needs: definitions until they are establish
 object whose need is not met is held, and the wave goes on without it.
 """
 
-from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterable, Sequence, Set
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_RECREATE
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import TransientError
+from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.conditions import ConditionGuard
-from gitops_ctl.sync.apply import Outage, Target, apply_wave, dry_run_wave
+from gitops_ctl.sync.apply import WIDTH, Target, apply_wave, dry_run_wave
 from gitops_ctl.sync.cluster import LiveCluster
 from gitops_ctl.sync.digestview import view_of
 from gitops_ctl.sync.drift import repaired
+from gitops_ctl.sync.driftreport import dry_run
+from gitops_ctl.sync.expiry import get_final_health, has_ttl
 from gitops_ctl.sync.holding import ask_rules
 from gitops_ctl.sync.model import (
     Applied,
@@ -27,12 +30,16 @@ from gitops_ctl.sync.model import (
     Health,
     HealthStatus,
     Held,
+    Mode,
     Recreated,
     Seen,
     Unseen,
+    View,
     Why,
 )
 from gitops_ctl.sync.order import CRD, NAMESPACE, in_waves
+from gitops_ctl.sync.outage import OutageDetector
+from gitops_ctl.sync.plan import lacks_order
 from gitops_ctl.sync.prune import before_growth
 from gitops_ctl.sync.unit import Memory, Tried
 
@@ -91,6 +98,7 @@ async def converge(run: Pass, applies: Sequence[Apply]) -> None:
     Raises:
         TransientError: the API server is away.
     """
+    await _refresh_entries(run, skip={action.id for action in applies})
     if not applies:
         return
     if any(action.id not in run.entries for action in applies):
@@ -99,7 +107,7 @@ async def converge(run: Pass, applies: Sequence[Apply]) -> None:
         run.entries.setdefault(action.id, Entry(action.id, action.desired.gvk.version, file=action.desired.file))
     await run.save()
     by_id = {action.id: action for action in applies}
-    outage = Outage()
+    outage = OutageDetector(run.target.client)
     try:
         for wave in in_waves({item: action.desired for item, action in by_id.items()}).waves:
             if not run.go_on():
@@ -111,7 +119,47 @@ async def converge(run: Pass, applies: Sequence[Apply]) -> None:
         await run.save()
 
 
-async def _wave(run: Pass, actions: Sequence[Apply], outage: Outage) -> None:
+async def _refresh_entries(run: Pass, *, skip: Set[ObjectId]) -> None:
+    """Store what the Inventory has to learn about objects that need no apply."""
+    failed: list[Entry] = []
+    unordered: list[tuple[Desired, View]] = []
+    for item, desired in run.state.objects.items():
+        entry = run.entries.get(item)
+        if entry is None or item in skip or entry.declared != desired.digest:
+            continue
+        seen = run.see(item, desired.gvk)
+        if not entry.failed and has_ttl(desired) and _has_failed(run, entry, seen):
+            failed.append(replace(entry, failed=True))
+        elif isinstance(seen, View) and lacks_order(entry, seen) and desired.mode in (Mode.SHARED, Mode.OVERRIDE):
+            unordered.append((desired, seen))
+    completed = await map_bounded(lambda pair: _add_order(run, *pair), unordered, width=WIDTH)
+    if failed or completed:
+        run.entries.update({entry.id: entry for entry in (*failed, *completed)})
+        await run.save()
+
+
+def _has_failed(run: Pass, entry: Entry, seen: Seen) -> bool:
+    if isinstance(seen, View) and seen.uid == entry.uid and seen.health.status is HealthStatus.FAILED:
+        return True
+    return run.cluster.pop_failed_job(entry.id) == entry.uid
+
+
+async def _add_order(run: Pass, desired: Desired, seen: View) -> Entry:
+    """Complete an older digest.  The order comes from a dry run, because the live one may have drifted unnoticed."""
+    entry = run.entries[desired.id]
+    if not run.go_on():
+        return entry
+    try:
+        wanted = view_of((await dry_run(desired, target=run.target))[1])
+    except GitopsError:
+        wanted = seen
+    digest = wanted.digest if lacks_order(entry, wanted) else seen.digest
+    if digest != seen.digest:
+        run.interrupted = True  # plan again at once
+    return replace(entry, applied=digest)
+
+
+async def _wave(run: Pass, actions: Sequence[Apply], outage: OutageDetector) -> None:
     ready = [action for action in actions if not _hold_if_waiting(run, action)]
     asked = await ask_rules(ready, target=run.target)
     ready = _without(run, asked.ready, asked.held)
@@ -160,6 +208,10 @@ def missing_need(run: Pass, desired: Desired) -> str:
         if other is None:
             return f"depends on {item}, which this unit does not declare"
         seen = run.see(item, other.gvk)
+        if (final := get_final_health(other, run.entries.get(item), seen)) is not None:
+            if final.status is HealthStatus.CURRENT:
+                continue
+            return f"waits for {item}, which {final.message}"
         if seen is None:
             return f"waits for {item}, which is not there yet"
         if not isinstance(seen, Unseen) and _status(seen.health, run) is not HealthStatus.CURRENT:

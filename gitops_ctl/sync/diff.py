@@ -13,10 +13,15 @@ from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.core.redact import REDACTED, redact_object
 from gitops_ctl.documents.redaction import find_spec_comparison
+from gitops_ctl.sync.digestview import our_fields
+from gitops_ctl.sync.fieldset import sort_sets
 
 _SERVER_METADATA: Final = frozenset(
     {"managedFields", "resourceVersion", "generation", "uid", "creationTimestamp", "deletionTimestamp", "selfLink"}
 )
+NULL: Final = "(null)"
+"""Stands for a null member where the other side has no such member."""
+
 _KEYS: Final = ("name", "containerPort", "port", "mountPath", "devicePath", "ip", "key", "type", "uid")
 
 
@@ -33,10 +38,22 @@ def differences(live: JsonObject, wanted: JsonObject) -> tuple[Difference, ...]:
     """Every place where two versions of an object differ, status and server metadata left out, in document order."""
     found: list[Difference] = []
     members, compare_specs = find_spec_comparison(GroupVersionKind.of(wanted).group_kind) or ((), None)
-    _compare(_comparable(live, without=members), _comparable(wanted, without=members), "", found)
+    _compare(*_comparable_pair(live, wanted, without=members), "", found)
     if compare_specs is not None:
         found.extend(Difference(*difference) for difference in compare_specs(live, wanted))
     return tuple(found)
+
+
+def is_unchanged(live: JsonObject, wanted: JsonObject) -> bool:
+    """Return True if an apply that results in `wanted` changes no value."""
+    return is_same(*_comparable_pair(live, wanted, without=()))
+
+
+def _comparable_pair(live: JsonObject, wanted: JsonObject, *, without: tuple[str, ...]) -> tuple[JsonValue, JsonValue]:
+    fields = our_fields(wanted)
+    return sort_sets(_comparable(live, without=without), fields), sort_sets(
+        _comparable(wanted, without=without), fields
+    )
 
 
 def _comparable(tree: JsonObject, *, without: tuple[str, ...]) -> JsonObject:
@@ -64,10 +81,14 @@ def secret_keys_changed(live: JsonObject, wanted: JsonObject) -> tuple[str, ...]
 def _compare(live: JsonValue, wanted: JsonValue, pointer: str, found: list[Difference]) -> None:
     if isinstance(live, Mapping) and isinstance(wanted, Mapping):
         for key in sorted({*live, *wanted}):
-            _compare(live.get(key), wanted.get(key), f"{pointer}/{_escaped(key)}", found)
+            place = f"{pointer}/{_escaped(key)}"
+            if live.get(key) is None and wanted.get(key) is None and (key in live) != (key in wanted):
+                found.append(Difference(place, NULL if key in live else None, NULL if key in wanted else None))
+            else:
+                _compare(live.get(key), wanted.get(key), place, found)
     elif _is_list(live) and _is_list(wanted):
         _compare_lists(_items(live), _items(wanted), pointer, found)
-    elif not _is_same(live, wanted):
+    elif not is_same(live, wanted):
         found.append(_difference(pointer or "/", live, wanted))
 
 
@@ -75,12 +96,12 @@ def _difference(pointer: str, live: JsonValue, wanted: JsonValue) -> Difference:
     return Difference(pointer, _shielded(pointer, live), _shielded(pointer, wanted))
 
 
-def _is_same(live: JsonValue, wanted: JsonValue) -> bool:
+def is_same(live: JsonValue, wanted: JsonValue) -> bool:
     """As JSON has it: for Python 1 equals True."""
     if isinstance(live, Mapping) and isinstance(wanted, Mapping):
-        return live.keys() == wanted.keys() and all(_is_same(live[key], wanted[key]) for key in live)
+        return live.keys() == wanted.keys() and all(is_same(live[key], wanted[key]) for key in live)
     if _is_list(live) and _is_list(wanted):
-        return len(_items(live)) == len(_items(wanted)) and all(map(_is_same, _items(live), _items(wanted)))
+        return len(_items(live)) == len(_items(wanted)) and all(map(is_same, _items(live), _items(wanted)))
     return live == wanted and isinstance(live, bool) == isinstance(wanted, bool)
 
 
@@ -90,7 +111,7 @@ def _compare_lists(
     """The key is a guess and only names the place: items that share it are compared together, and the order counts."""
     key = _merge_key([*live, *wanted])
     if not key:
-        if not _is_same(live, wanted):
+        if not is_same(live, wanted):
             found.append(_difference(pointer, live, wanted))
         return
     before, after = _by_name(live, key), _by_name(wanted, key)
@@ -98,7 +119,7 @@ def _compare_lists(
         old, new, place = before.get(name, []), after.get(name, []), f"{pointer}/{_escaped(name)}"
         if len(old) <= 1 and len(new) <= 1:
             _compare(old[0] if old else None, new[0] if new else None, place, found)
-        elif not _is_same(old, new):
+        elif not is_same(old, new):
             found.append(_difference(place, old or None, new or None))
     staying = {name for name, items in before.items() if len(items) == len(after.get(name, ()))}
     was, becomes = ([name for item in items if (name := _name(item, key)) in staying] for items in (live, wanted))
@@ -162,4 +183,4 @@ def _lines_of(item: Difference) -> list[str]:
 
 
 def _shown(value: JsonValue) -> str:
-    return "(nothing)" if value is None else repr(value)
+    return "(nothing)" if value is None else NULL if value is NULL else repr(value)

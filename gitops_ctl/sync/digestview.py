@@ -2,8 +2,9 @@
 
 The digest covers the live values of exactly the fields that our manager's entry in `managedFields` lists, and so the entry
 itself.  It is taken from the server's answer to our apply and, by the same function, from every object that an informer
-decodes.  Equal digests mean: nobody changed what we declared.  Defaults, normalised values, order of sets and fields of
-other managers cannot make a difference (S06, S12, S14, S15); losing a field to another manager can.
+decodes.  Equal digests mean: nobody changed what we declared, nor the order of our items in a list.  Defaults, normalised
+values, order of sets and fields of other managers cannot make a difference (S06, S12, S14, S15); losing a field to another
+manager can, also when its value stays.  So a different digest is a suspicion, and only a dry run can confirm it.
 """
 
 import json
@@ -42,47 +43,78 @@ def our_fields(tree: JsonObject) -> JsonObject:
     return EMPTY
 
 
-def live_values(value: JsonValue, fields: JsonObject) -> JsonValue:
-    """The part of a value that a `fieldsV1` tree names, in the shape of that tree.
-
-    List elements are found by their key or value, never by their place, unless the tree names a place.
-    """
-    if not fields:
-        return value
-    return {key: _member(value, key, below) for key, below in fields.items()}
-
-
 # Objects come from the JSON decoder, so their trees are dicts and lists: the exact test is many times faster than that of
 # the abstract classes, and this runs for every object that is decoded.
-def _member(value: JsonValue, key: str, below: JsonValue) -> JsonValue:
-    deeper = below if isinstance(below, dict) else EMPTY
-    name = key[2:]
-    match key[:2]:
-        case "f:" if isinstance(value, dict):
-            return live_values(value[name], deeper) if name in value else _ABSENT
-        case "k:":
-            found = _element(value, json.loads(name))
-            return _ABSENT if found is None else live_values(found, deeper)
-        case "v:":
-            return isinstance(value, list) and json.loads(name) in value
-        case "i:" if isinstance(value, list) and 0 <= int(name) < len(value):
-            return live_values(value[int(name)], deeper)
-        case _:
-            return key == "." or _ABSENT
+class _FieldReader:
+    """Reads the values that a `fieldsV1` tree names from one object, and records the order of the list items among them."""
+
+    __slots__ = ("_tree", "orders")
+
+    def __init__(self, tree: JsonObject) -> None:
+        self._tree = tree
+        self.orders: list[tuple[tuple[str, ...], list[str]]] = []
+
+    def read(self, value: JsonValue, fields: JsonObject, path: tuple[str, ...] = ()) -> JsonValue:
+        if not fields:
+            return {} if isinstance(value, dict) and value and self._is_filled_by_others(path) else value
+        if isinstance(value, list):
+            return self._read_list(value, fields, path)
+        members = value if isinstance(value, dict) else EMPTY
+        return {
+            key: self.read(members[key[2:]], below if isinstance(below, dict) else EMPTY, (*path, key))
+            if key[:2] == "f:" and key[2:] in members
+            else _read_missing(key)
+            for key, below in fields.items()
+        }
+
+    def _read_list(self, items: list[JsonValue], fields: JsonObject, path: tuple[str, ...]) -> JsonValue:
+        values: dict[str, JsonValue] = {}
+        places: dict[str, int] = {}
+        for key, below in fields.items():
+            if key[:2] == "v:":
+                values[key] = json.loads(key[2:]) in items
+            elif (place := _find_item(items, key)) is None:
+                values[key] = _read_missing(key)
+            else:
+                values[key] = self.read(items[place], below if isinstance(below, dict) else EMPTY, (*path, key))
+                places[key] = place
+        if len(places) > 1:
+            self.orders.append((path, sorted(places, key=places.__getitem__)))
+        return values
+
+    def _is_filled_by_others(self, path: tuple[str, ...]) -> bool:
+        """Our entry lists an atomic map and a map that we declared empty alike; only the latter has members with owners."""
+        entries = list_at(self._tree, "metadata", "managedFields")
+        return any(isinstance(entry, dict) and object_at(entry, "fieldsV1", *path) for entry in entries)
 
 
-def _element(value: JsonValue, keys: JsonObject) -> JsonObject | None:
-    if not isinstance(value, list):
-        return None
-    for item in value:
-        if isinstance(item, dict) and all(item.get(name) == wanted for name, wanted in keys.items()):
-            return item
+def _read_missing(key: str) -> JsonValue:
+    return False if key[:2] == "v:" else key == "." or _ABSENT
+
+
+def _find_item(items: list[JsonValue], key: str) -> int | None:
+    if key[:2] == "i:":
+        return int(key[2:]) if 0 <= int(key[2:]) < len(items) else None
+    if key[:2] == "k:":
+        keys = json.loads(key[2:]).items()
+        for place, item in enumerate(items):
+            if isinstance(item, dict) and all(item.get(name) == wanted for name, wanted in keys):
+                return place
     return None
 
 
 def digest_of(tree: JsonObject, fields: JsonObject) -> str:
-    """The observed digest of a live object over the fields that we applied; empty when there are none."""
-    return short_digest(_ENCODER.encode(live_values(tree, fields))) if fields else ""
+    """The observed digest of a live object over the fields that we applied; empty when there are none.
+
+    The order of list items, where there is any, adds a second half.  Older Inventories hold only the first half.
+    """
+    if not fields:
+        return ""
+    reader = _FieldReader(tree)
+    digest = short_digest(_ENCODER.encode(reader.read(tree, fields)))
+    if not reader.orders:
+        return digest
+    return digest + short_digest(_ENCODER.encode(sorted(reader.orders))).removeprefix("sha256:")
 
 
 def view_of(tree: JsonObject) -> View:

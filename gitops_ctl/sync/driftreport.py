@@ -6,13 +6,14 @@ from collections.abc import Callable
 from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.sync.apply import Target, encoded_body
-from gitops_ctl.sync.diff import Difference, differences, last_writer, secret_keys_changed
+from gitops_ctl.core.jsonvalue import JsonObject, object_at
+from gitops_ctl.sync.apply import Target
+from gitops_ctl.sync.diff import Difference, differences, is_unchanged, last_writer, secret_keys_changed
 from gitops_ctl.sync.drift import Heat
 from gitops_ctl.sync.holding import with_names
 from gitops_ctl.sync.model import Desired, Seen, Unseen
 from gitops_ctl.sync.plan import Drift
+from gitops_ctl.sync.preview import ApplyPreview
 from gitops_ctl.sync.remove import Remover
 from gitops_ctl.sync.summarise import Drifted
 from gitops_ctl.sync.unit import Memory
@@ -24,24 +25,30 @@ async def describe(
     *,
     memory: Memory,
     see: Callable[[ObjectId, GroupVersionKind], Seen],
-) -> Drifted:
-    """One drifted object for the status; asked from the server once per version of the object."""
+) -> Drifted | None:
+    """One drifted object for the status, or None if an apply would change nothing; asked once per version of the object."""
     desired = item.desired
     seen = see(desired.id, desired.gvk)
     version = "" if seen is None or isinstance(seen, Unseen) else seen.version
     known = memory.notes.get(desired.id)
     if known is not None and known[0] == version:
         return known[1]
-    found = Drifted(desired.id, item.missing)
+    found: Drifted | None = Drifted(desired.id, item.missing)
     if version:
         try:
             live, wanted = await dry_run(desired, target=target)
         except GitopsError:
             return found  # that it differs is known all the same
-        if live is not None:
+        if live is not None and not item.missing and _is_intact(live, wanted):
+            found = None
+        elif live is not None:
             found = Drifted(desired.id, item.missing, _pointers(live, wanted), last_writer(live, but=FIELD_MANAGER))
     memory.notes[desired.id] = (version, found)
     return found
+
+
+def _is_intact(live: JsonObject, wanted: JsonObject) -> bool:
+    return "deletionTimestamp" not in object_at(live, "metadata") and is_unchanged(live, wanted)
 
 
 async def dry_run(desired: Desired, *, target: Target) -> tuple[JsonObject | None, JsonObject]:
@@ -54,16 +61,16 @@ async def dry_run(desired: Desired, *, target: Target) -> tuple[JsonObject | Non
     path = resource.path(desired.id.namespace, desired.id.name)
     live = await target.client.find(path, account=target.account)
     filled = with_names(desired, live=live)
-    wanted = await target.client.apply(
-        path, encoded_body(filled), manager=FIELD_MANAGER, force=True, dry_run=True, account=target.account
-    )
-    return live, wanted
+    preview = ApplyPreview(target.client, path, target.account, may_take=True)
+    return live, await preview.apply(filled.body(), force=True)
 
 
 def compared(live: JsonObject, wanted: JsonObject) -> tuple[Difference, ...]:
-    """Everything that differs; of a Secret the keys only, without values."""
+    """Everything that differs; of a Secret the places only, without values."""
     if live.get("kind") == "Secret":
-        return tuple(Difference(pointer, None, None) for pointer in secret_keys_changed(live, wanted))
+        rest = differences({**live, "data": None}, {**wanted, "data": None})
+        pointers = [*secret_keys_changed(live, wanted), *(item.pointer for item in rest)]
+        return tuple(Difference(pointer, None, None) for pointer in pointers)
     return differences(live, wanted)
 
 

@@ -1,31 +1,33 @@
 """Paths as the API server writes them in conflicts: `.spec.template.spec.containers[name="web"].image`."""
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 
 
 def declares(tree: JsonValue, path: str) -> bool:
-    """Whether a document says anything at `path`.
+    """Whether a document says anything at `path`."""
+    return any(True for _ in find_values(tree, path))
+
+
+def find_values(tree: JsonValue, path: str) -> Iterator[JsonValue]:
+    """Yield the values at `path`.
 
     Names may hold dots (labels do), so a mapping is searched for the names that the rest of the path begins with.
     """
     if not path:
-        return True
-    if path.startswith(".") and isinstance(tree, Mapping):
+        yield tree
+    elif path.startswith(".") and isinstance(tree, Mapping):
         rest = path[1:]
-        return any(
-            rest.startswith(name)
-            and rest[len(name) : len(name) + 1] in ("", ".", "[")
-            and declares(below, rest[len(name) :])
-            for name, below in tree.items()
-        )
-    if path.startswith("[") and isinstance(tree, Sequence) and not isinstance(tree, str):
-        return any(
-            declares(item, rest) for selector, rest in _selectors(path) for item in tree if _fits(item, selector)
-        )
-    return False
+        for name, below in tree.items():
+            if rest.startswith(name) and rest[len(name) : len(name) + 1] in ("", ".", "["):
+                yield from find_values(below, rest[len(name) :])
+    elif path.startswith("[") and isinstance(tree, Sequence) and not isinstance(tree, str):
+        for selector, rest in _selectors(path):
+            for item in tree:
+                if _fits(item, selector):
+                    yield from find_values(item, rest)
 
 
 def _selectors(path: str) -> list[tuple[str, str]]:

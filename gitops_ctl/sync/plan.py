@@ -9,7 +9,21 @@ from dataclasses import dataclass, replace
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, Mode, OwnerId, Seen, Unseen, Why
+from gitops_ctl.sync.expiry import is_expired
+from gitops_ctl.sync.model import (
+    UNSEEN,
+    Apply,
+    Desired,
+    DesiredState,
+    Entry,
+    Held,
+    Mode,
+    OwnerId,
+    Seen,
+    Unseen,
+    View,
+    Why,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -93,7 +107,7 @@ def decide(desired: Desired, facts: Facts) -> Apply | Drift | Held | None:
     if entry is None or not entry.uid or not entry.declared:
         return Apply(desired, Why.NEW, look_first=seen is UNSEEN)
     why = Why.CHANGED if entry.declared != desired.digest else _difference(desired, entry, seen)
-    if why is None:
+    if why is None or is_expired(desired, entry, seen):
         return None
     if why is not Why.CHANGED and not facts.correct:
         return Drift(desired, why is not Why.DRIFTED)
@@ -109,9 +123,15 @@ def _difference(desired: Desired, entry: Entry, seen: Seen) -> Why | None:
         return None
     if seen.uid != entry.uid:
         return Why.REPLACED
-    if seen.digest != entry.applied or seen.owner != desired.owner.mark(desired.id):
+    is_same = seen.digest == entry.applied or lacks_order(entry, seen)
+    if not is_same or seen.owner != desired.owner.mark(desired.id):
         return Why.DRIFTED
     return Why.DRIFTED if seen.terminating else None
+
+
+def lacks_order(entry: Entry, seen: View) -> bool:
+    """Return True if the entry matches the live values, but was stored before digests covered the order of lists."""
+    return bool(entry.applied) and seen.digest != entry.applied and seen.digest.startswith(entry.applied)
 
 
 def _waiting_for_deletion(desired: Desired, seen: Seen) -> Held | None:

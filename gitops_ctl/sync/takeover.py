@@ -1,18 +1,28 @@
 """Edits of `managedFields`: the entries of client-side tools become ours, dropped versions are renamed (S03, S04, S11).
 
-Pure.  Both give JSON patches that begin with a test of the resourceVersion.
+Pure.  The edits are JSON patches that begin with a test of the resourceVersion.
 """
 
-from collections.abc import Mapping, Sequence
+import json
+from collections.abc import Iterable, Sequence
 from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
+from gitops_ctl.sync.fieldset import add_path, remove_path, restrict, union
+from gitops_ctl.sync.transform import transformed
 
-CLIENT_SIDE: Final = frozenset(
-    {"kubectl-client-side-apply", "kubectl-create", "kubectl-replace", "kubectl", "before-first-apply"}
-)
+_FILE_MANAGERS: Final = frozenset({"kubectl-client-side-apply", "kubectl-create", "kubectl-replace"})
 """Managers of tools that write whole objects from a file; `kubectl edit` and its like are people, not tools."""
+
+_UNATTRIBUTED: Final = "before-first-apply"
+"""The server's name for all earlier writers, controllers included, of an object that had no `managedFields`."""
+
+CLIENT_SIDE: Final = _FILE_MANAGERS | {_UNATTRIBUTED, "kubectl"}
+"""Managers whose entries end with a take-over.  `kubectl` does not tell which of its commands wrote."""
+
+_LAST_APPLIED: Final = ("metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration")
 
 
 def _is_client_side(entry: JsonObject) -> bool:
@@ -23,20 +33,38 @@ def _is_client_side(entry: JsonObject) -> bool:
     )
 
 
-def needs_takeover(tree: JsonObject) -> bool:
-    """Whether a client-side tool owns fields of an object."""
-    return any(_is_client_side(entry) for entry in objects_at(tree, "metadata", "managedFields"))
+def needs_takeover(tree: JsonObject, *, is_new: bool = True) -> bool:
+    """Whether a client-side tool owns fields of an object that is new to the Sync, or its `managedFields` were cleared."""
+    entries = [entry for entry in objects_at(tree, "metadata", "managedFields") if _is_client_side(entry)]
+    return any(is_new or text_at(entry, "manager") == _UNATTRIBUTED for entry in entries)
 
 
 def owned_by_documents(tree: JsonObject) -> tuple[JsonObject, JsonObject]:
-    """The fields that documents own: those of our own applies, and those that a take-over would give to us."""
-    ours, theirs = EMPTY, EMPTY
+    """The fields that documents own: those of our own applies, and those that a take-over would give to us.
+
+    A take-over gives us only what a file declared.  Defaults and what controllers wrote lose their owner and keep their values.
+    """
+    ours, from_files, client_side = EMPTY, EMPTY, EMPTY
     for entry in objects_at(tree, "metadata", "managedFields"):
-        if _is_client_side(entry):
-            theirs = _union(theirs, object_at(entry, "fieldsV1"))
-        elif is_applied_by(entry, FIELD_MANAGER):
-            ours = object_at(entry, "fieldsV1")
-    return ours, theirs
+        fields = object_at(entry, "fieldsV1")
+        if is_applied_by(entry, FIELD_MANAGER):
+            ours = fields
+        elif _is_client_side(entry):
+            client_side = union(client_side, fields)
+            if text_at(entry, "manager") in _FILE_MANAGERS:
+                from_files = union(from_files, fields)
+    document = _read_last_applied(tree) if client_side else None
+    if document is None:
+        return ours, from_files
+    return ours, add_path(restrict(client_side, document), _LAST_APPLIED)
+
+
+def _read_last_applied(tree: JsonObject) -> JsonObject | None:
+    try:
+        document = json.loads(text_at(tree, *_LAST_APPLIED))
+    except (ValueError, RecursionError):
+        return None
+    return transformed(document, kind=GroupVersionKind.of(tree).group_kind) if isinstance(document, dict) else None
 
 
 def is_applied_by(entry: JsonObject, manager: str) -> bool:
@@ -47,35 +75,33 @@ def is_applied_by(entry: JsonObject, manager: str) -> bool:
 
 def takeover_patch(tree: JsonObject) -> list[JsonObject]:
     """Give the fields of client-side tools to our manager, so that an apply removes those that Git does not declare."""
+    others = [entry for entry in _other_entries(tree) if not _is_client_side(entry)]
+    return _replace_managers(tree, [_build_our_entry(tree, union(*owned_by_documents(tree))), *others])
+
+
+def build_claim_patch(tree: JsonObject, paths: Iterable[Sequence[str]]) -> list[JsonObject]:
+    """Make our manager the only owner of these members, so that an apply that does not declare them removes them."""
+    ours, others = owned_by_documents(tree)[0], _other_entries(tree)
+    for path in paths:
+        ours = add_path(ours, path)
+        others = [{**entry, "fieldsV1": remove_path(object_at(entry, "fieldsV1"), path)} for entry in others]
+    return _replace_managers(tree, [_build_our_entry(tree, ours), *(entry for entry in others if entry["fieldsV1"])])
+
+
+def _other_entries(tree: JsonObject) -> list[JsonObject]:
+    return [entry for entry in objects_at(tree, "metadata", "managedFields") if not is_applied_by(entry, FIELD_MANAGER)]
+
+
+def _build_our_entry(tree: JsonObject, fields: JsonObject) -> JsonObject:
     entries = objects_at(tree, "metadata", "managedFields")
-    ours: JsonObject = EMPTY
-    rest: list[JsonValue] = []
-    fields: JsonObject = EMPTY
-    for entry in entries:
-        if is_applied_by(entry, FIELD_MANAGER):
-            ours = entry
-        elif not _is_client_side(entry):
-            rest.append(entry)
-            continue
-        fields = _union(fields, object_at(entry, "fieldsV1"))
-    merged: dict[str, JsonValue] = {
+    before = next((entry for entry in entries if is_applied_by(entry, FIELD_MANAGER)), tree)
+    return {
         "manager": FIELD_MANAGER,
         "operation": "Apply",
-        "apiVersion": text_at(ours, "apiVersion") or text_at(tree, "apiVersion"),
+        "apiVersion": text_at(before, "apiVersion"),
         "fieldsType": "FieldsV1",
         "fieldsV1": fields,
     }
-    return _replace_managers(tree, [merged, *rest])
-
-
-def _union(one: JsonObject, other: JsonObject) -> dict[str, JsonValue]:
-    merged: dict[str, JsonValue] = dict(one)
-    for key, value in other.items():
-        below = merged.get(key)
-        merged[key] = (
-            _union(below, value) if isinstance(below, Mapping) and isinstance(value, Mapping) else below or value
-        )
-    return merged
 
 
 def migration_patch(tree: JsonObject, *, served: Sequence[str]) -> list[JsonObject]:
@@ -97,5 +123,5 @@ def _replace_managers(tree: JsonObject, entries: list[JsonValue]) -> list[JsonOb
     version = text_at(tree, "metadata", "resourceVersion")
     return [
         {"op": "test", "path": "/metadata/resourceVersion", "value": version},
-        {"op": "replace", "path": "/metadata/managedFields", "value": entries},
+        {"op": "add", "path": "/metadata/managedFields", "value": entries},
     ]

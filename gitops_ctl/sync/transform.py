@@ -1,11 +1,12 @@
 """What is done to a document before it is compared or sent, by kind; used by sync and diff alike (gitops.md, section 7.2)."""
 
 import base64
-from collections.abc import Callable
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
 from typing import Final
 
 from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.core.jsonvalue import JsonObject, object_at
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at
 
 Transform = Callable[[JsonObject], JsonObject]
 
@@ -39,4 +40,40 @@ def _secret(tree: JsonObject) -> JsonObject:
     return {**rest, "data": {**object_at(tree, "data"), **encoded}}
 
 
+def _drop_aggregated_rules(tree: JsonObject) -> JsonObject:
+    """The control plane overwrites the rules of an aggregated ClusterRole, whatever they are."""
+    if "aggregationRule" not in tree or "rules" not in tree:
+        return tree
+    return {name: value for name, value in tree.items() if name != "rules"}
+
+
+def _drop_placeholder(tree: JsonObject, *, path: Sequence[str], values: tuple[str, ...]) -> JsonObject:
+    """Leave out the member at `path`, in every item of the lists on the way, if it has one of these values."""
+    name, member = path[0], tree.get(path[0])
+    if len(path) == 1:
+        return {key: value for key, value in tree.items() if key != name} if member in values else tree
+
+    def descend(value: JsonValue) -> JsonValue:
+        return _drop_placeholder(value, path=path[1:], values=values) if isinstance(value, Mapping) else value
+
+    changed = [descend(item) for item in member] if isinstance(member, list) else descend(member)
+    return tree if changed == member else {**tree, name: changed}
+
+
+_NO_CERTIFICATE: Final = ("", "Cg==", "XG4=", "\n", "\\n")
+"""Nothing, or a line break: real or spelled with a backslash, in base64 or not."""
+
+_PLACEHOLDERS: Final = (
+    ("admissionregistration.k8s.io", "MutatingWebhookConfiguration", "webhooks.clientConfig.caBundle", _NO_CERTIFICATE),
+    ("admissionregistration.k8s.io", "ValidatingWebhookConfiguration", "webhooks.clientConfig.caBundle", _NO_CERTIFICATE),
+    ("apiextensions.k8s.io", "CustomResourceDefinition", "spec.conversion.webhook.clientConfig.caBundle", _NO_CERTIFICATE),
+    ("apiregistration.k8s.io", "APIService", "spec.caBundle", _NO_CERTIFICATE),
+    ("", "PersistentVolumeClaim", "spec.volumeName", ("",)),
+    ("", "Pod", "spec.nodeName", ("",)),
+)  # fmt: skip
+"""Members that a controller fills in.  Applying the placeholder would take the member back and empty it."""
+
 register_transform(GroupKind("", "Secret"), _secret)
+register_transform(GroupKind("rbac.authorization.k8s.io", "ClusterRole"), _drop_aggregated_rules)
+for _group, _kind, _path, _values in _PLACEHOLDERS:
+    register_transform(GroupKind(_group, _kind), partial(_drop_placeholder, path=_path.split("."), values=_values))

@@ -84,8 +84,9 @@ def changed(edit: str) -> dict[str, Any]:
             containers.insert(0, {"name": "injected"})
         case "order":
             containers.reverse()
-            containers[0]["ports"].reverse()
             tree["metadata"]["finalizers"].reverse()
+        case "our order":
+            containers[1]["ports"].reverse()
         case "set member gone":
             tree["metadata"]["finalizers"] = ["b"]
         case "time and version":
@@ -142,3 +143,19 @@ def test_atomic_lists_and_scalars_are_compared_whole() -> None:
         return {"metadata": {"managedFields": [entry]}, "spec": {"list": values}}
 
     assert digest_of(tree([1, 2])) != digest_of(tree([2, 1]))
+
+
+def test_the_order_of_our_items_changes_only_the_half_that_older_inventories_lack() -> None:
+    one, other = digest_of(DEPLOYMENT), digest_of(changed("our order"))
+    assert one != other
+    assert one[:39] == other[:39] == "sha256:31b2af7c594b86af7339cd8eede9457d"
+
+
+def test_what_others_own_in_an_empty_map_makes_no_difference_but_an_atomic_map_is_compared_whole() -> None:
+    def tree(value: dict[str, int], theirs: dict[str, Any]) -> dict[str, Any]:
+        ours = {"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": {"f:spec": {"f:map": {}}}}
+        other = {"manager": "other", "operation": "Update", "fieldsV1": {"f:spec": theirs}}
+        return {"metadata": {"managedFields": [ours, other]}, "spec": {"map": value}}
+
+    assert digest_of(tree({"a": 1}, {"f:map": {"f:a": {}}})) == digest_of(tree({}, {}))
+    assert digest_of(tree({"a": 1}, {})) != digest_of(tree({"a": 2}, {}))

@@ -1,0 +1,36 @@
+"""Bounded concurrency for asyncio."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Iterable
+from typing import TypeVar
+
+from gitops_ctl.core.errors import GitopsError
+
+ItemT = TypeVar("ItemT")
+ResultT = TypeVar("ResultT")
+
+
+async def map_bounded(
+    function: Callable[[ItemT], Awaitable[ResultT]], items: Iterable[ItemT], *, width: int
+) -> list[ResultT]:
+    """Call `function` for each item, `width` at a time, and return the results in the order of completion.
+
+    Raises:
+        GitopsError: the first one that a call raised; the other calls are cancelled.
+    """
+    pending = tuple(items)
+    queue, results = iter(pending), list[ResultT]()
+
+    async def work() -> None:
+        for item in queue:
+            results.append(await function(item))
+
+    try:
+        async with asyncio.TaskGroup() as group:
+            for _ in range(min(width, len(pending))):
+                group.create_task(work())
+    except ExceptionGroup as errors:  # Not `except*`: Python 3.11.2 wraps what is raised there in a new group.
+        if all(isinstance(error, GitopsError) for error in errors.exceptions):
+            raise errors.exceptions[0] from None
+        raise
+    return results

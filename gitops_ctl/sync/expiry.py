@@ -1,0 +1,31 @@
+"""Objects that the cluster removes when they have finished: Jobs, and their like, with `spec.ttlSecondsAfterFinished`.  Pure.
+
+Such an object runs once per content.  Its removal may pass unobserved, so its absence is never drift.
+"""
+
+from typing import Final
+
+from gitops_ctl.core.jsonvalue import object_at
+from gitops_ctl.sync.model import CURRENT, Desired, Entry, Health, HealthStatus, Seen, View
+
+_FAILED: Final = Health(HealthStatus.FAILED, "failed and was removed; change its document to run it again")
+
+
+def has_ttl(desired: Desired) -> bool:
+    """Return True if the document asks for the object's removal once it has finished."""
+    return object_at(desired.tree, "spec").get("ttlSecondsAfterFinished") is not None
+
+
+def is_expired(desired: Desired, entry: Entry | None, seen: Seen) -> bool:
+    """Return True if the object was created from this content, and is gone or going."""
+    if entry is None or not entry.uid or entry.declared != desired.digest:
+        return False
+    is_gone = seen is None or (isinstance(seen, View) and seen.terminating and seen.uid == entry.uid)
+    return is_gone and has_ttl(desired)
+
+
+def get_final_health(desired: Desired, entry: Entry | None, seen: Seen) -> Health | None:
+    """Return the health that an expired object keeps; None for any other object."""
+    if entry is None or not is_expired(desired, entry, seen):
+        return None
+    return _FAILED if entry.failed else CURRENT

@@ -1,0 +1,90 @@
+"""Server-side dry runs that answer as the apply of a Sync would; shared by the Sync, its drift report and `diff`."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.core.jsonvalue import JsonObject, object_at
+from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.kube.answers import ServerRefused
+from gitops_ctl.kube.transport import KubeClient
+from gitops_ctl.sync.diff import is_same
+from gitops_ctl.sync.fieldpath import find_values
+from gitops_ctl.sync.nulls import send_with_accepted_nulls
+from gitops_ctl.sync.unions import MemberPath, find_leftovers, replace_at, switch_union
+
+
+@dataclass(frozen=True, slots=True)
+class ApplyPreview:
+    """Dry runs for one object.
+
+    Attributes:
+        may_take: leftovers of a union may be removed although another manager owns them.
+    """
+
+    client: KubeClient
+    path: str
+    account: str | None
+    may_take: bool = False
+
+    async def apply(self, body: JsonObject, *, force: bool = False) -> JsonObject:
+        """Return the object as it would be after an apply.
+
+        Raises:
+            GitopsError: the server refuses the object, or cannot be asked.
+        """
+        try:
+            return await self._send(body, force=force)
+        except ServerRefused as error:
+            live = await self.client.find(self.path, account=self.account) if error.fields else None
+            if live is None or not (leftovers := find_leftovers(error, body=body, live=live, may_take=self.may_take)):
+                raise
+            return await self.apply_without(leftovers, body=body, live=live)
+
+    async def apply_without(self, leftovers: Sequence[MemberPath], *, body: JsonObject, live: JsonObject) -> JsonObject:
+        """Return the object as it would be after an apply that also removes the leftovers of unions.
+
+        No single dry run can do both: a patch changes the unions, and an apply changes everything else.
+        """
+        parents = sorted({path[:-1] for path in leftovers})
+        patch: list[JsonObject] = [
+            {
+                "op": "replace",
+                "path": pointer_of(parent),
+                "value": switch_union(parent, leftovers, body=body, live=live),
+            }
+            for parent in parents
+        ]
+        switched = await self.client.patch_json(
+            self.path, patch, manager=FIELD_MANAGER, dry_run=True, account=self.account
+        )
+        for parent in parents:
+            body = replace_at(body, parent, object_at(live, *parent))
+        wanted = await self._send(body, force=True)
+        for parent in parents:
+            wanted = replace_at(wanted, parent, object_at(switched, *parent))
+        return wanted
+
+    async def find_changed(self, fields: Sequence[str], *, body: JsonObject, live: JsonObject) -> Sequence[str]:
+        """Return those of the fields whose values a forced apply would change; all of them if the server refuses it.
+
+        The server looks for conflicts before it sets defaults, so an unchanged atomic field conflicts if it holds a default.
+        """
+        try:
+            wanted = await self.apply(body, force=True)
+        except ServerRefused:
+            return fields
+        return [field for field in fields if not _is_kept(field, live, wanted)]
+
+    async def _send(self, body: JsonObject, *, force: bool) -> JsonObject:
+        async def send(tree: JsonObject) -> JsonObject:
+            return await self.client.apply(
+                self.path, tree, manager=FIELD_MANAGER, force=force, dry_run=True, account=self.account
+            )
+
+        return await send_with_accepted_nulls(send, body)
+
+
+def _is_kept(field: str, live: JsonObject, wanted: JsonObject) -> bool:
+    before = list(find_values(live, field))
+    return bool(before) and is_same(before, list(find_values(wanted, field)))
