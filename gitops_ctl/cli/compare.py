@@ -6,7 +6,7 @@ here: a consent counts as it is written.
 """
 
 import asyncio
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -35,16 +35,20 @@ from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.kube.answers import FieldConflict, KindNotServed, NamespaceMissing, ServerRefused, WebhookFailed
 from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.apply import Target, preview_apply
+from gitops_ctl.sync.blockers import Delay
 from gitops_ctl.sync.cluster import LiveCluster
-from gitops_ctl.sync.declared import terms_of
 from gitops_ctl.sync.digestview import view_of
 from gitops_ctl.sync.earlier import Earlier
 from gitops_ctl.sync.expiry import is_expired
 from gitops_ctl.sync.holding import judged
 from gitops_ctl.sync.listing import Listing
-from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Mode, OwnerId, Seen, Why
+from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, Mode, OwnerId, Seen, Why
 from gitops_ctl.sync.outage import require_server
-from gitops_ctl.sync.prune import PruneFacts, Survivors, candidates, declared_beside, guard, survivors
+from gitops_ctl.sync.prune import candidates, explain_stop
+from gitops_ctl.sync.pruning import PruneContext, prepare_removal
+from gitops_ctl.sync.removal import RemovalPlan, plan_removal
+from gitops_ctl.sync.remove import Remover
+from gitops_ctl.sync.unit import Memory
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 WIDTH: Final = 16
@@ -102,7 +106,9 @@ async def compare(question: Question) -> Comparison:
     if not state.unit_held:
         asked = [desired for desired in state.objects.values() if desired.mode is not Mode.IGNORE]
         items += await map_bounded(work.judge, asked, width=WIDTH)
-    removals = await work.removals()
+    removals = await work.removals(
+        [_to_held(one) for one in items if one.action is Action.HELD and one.object in state.objects]
+    )
     key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
     return Comparison(key, in_order([*items, *removals.items]), removals)
 
@@ -224,41 +230,27 @@ class _Comparing:
                 self._others = await listing.listed_by_others(self._question.sync, discovery=self._discovery)
             return self._others
 
-    async def removals(self) -> Removals:
+    async def removals(self, refused: Collection[Held]) -> Removals:
         """What no document stands behind any more, by the guards of a prune."""
         found = candidates(self._state, self._question.entries.values())
         if not found:
             return Removals()
-        if not self._state.complete:
-            text = "nothing is pruned while a document of the unit has an error"
+        if text := explain_stop(self._state):
             return Removals(tuple(_gone(entry.id, Action.KEPT, text) for entry in found), blocked=text)
-        seen = dict(await map_bounded(self._see, found, width=WIDTH))
-        others = await self.others()
-        recorded = await self._question.listing.recorded_by_others(self._question.sync, going=found)
-        own = await self._question.listing.document_of(self._question.sync, discovery=self._discovery)
-        terms = terms_of(self._question.sync, own, is_from_git=self._question.listing.is_from_git(self._question.sync))
-        facts = PruneFacts(
-            self._question.listing.owner_of(self._question.sync),
-            lambda entry: seen[entry.id],
-            lambda item: item in others,
-            live_uids=frozenset(
-                entry.uid for item, entry in self._question.entries.items() if item in self._state.objects
-            )
-            - {""},
-            enabled=terms.spec.enabled,
-            withheld=terms.withheld,
-            declared=declared_beside(found, state=self._state, entries=self._question.entries).union(others, recorded),
-            plural_of=self._discovery.plural_of,
-            in_doubt=await self._question.listing.in_doubt(self._question.sync, going=found, discovery=self._discovery),
+        held = [*self._state.held, *self._state.broken_files.values(), *refused]
+        question, seen = self._question, dict(await map_bounded(self._see, found, width=WIDTH))
+        remover = Remover(question.cluster, question.account, require=lambda: None)
+        context = PruneContext(
+            question.sync, question.listing, self._discovery, remover, lambda entry: seen[entry.id], await self.others()
         )
-        sorted_ = survivors(found, facts=facts)
-        total = len(self._question.entries)
+        removal = await prepare_removal(context, found, state=self._state, entries=question.entries, held=held)
+        own = await question.listing.document_of(question.sync, discovery=self._discovery)
         # In a checkout nobody stands behind a consent yet: it counts as it is written.
         consent = text_at(own.tree, "metadata", "annotations", ANNOTATION_ALLOW_PRUNE) if own is not None else ""
-        limits = replace(terms.spec, consent=consent)
-        guarded = guard(sorted_.doomed, remaining=len(self._state.lists - self._state.hidden), total=total, spec=limits)
-        digest = guarded.digest if sorted_.doomed else ""
-        return Removals(tuple(_removed(sorted_, blocked=guarded.message)), digest, guarded.message)
+        removal = replace(removal, spec=replace(removal.spec, consent=consent))
+        plan = await plan_removal(removal, found, memory=Memory(removal.facts.owner.key, question.sync.metadata.uid))
+        digest = plan.data.digest if plan.data.message and not plan.size.message else plan.size.digest
+        return Removals(tuple(_removed(plan)), digest if plan.fates.doomed else "", plan.blocked)
 
     async def _see(self, entry: Entry) -> tuple[ObjectId, Seen]:
         cluster = self._question.cluster
@@ -273,12 +265,24 @@ class _Comparing:
         return entry.id, view_of(live) if live is not None else None
 
 
-def _removed(found: Survivors, *, blocked: str) -> Iterable[Item]:
-    for deletion in found.doomed:
-        if blocked:
-            yield _gone(deletion.entry.id, Action.KEPT, "would be pruned; the set needs a consent")
+def _to_held(item: Item) -> Held:
+    """A prune needs to know of the reason only whether it is a refusal by the server."""
+    is_refused = item.reason == ErrorCode.APPLY_REFUSED.reason
+    return Held(item.object, ErrorCode.APPLY_REFUSED if is_refused else ErrorCode.OBJECTS_HELD, item.message, item.file)
+
+
+def _removed(plan: RemovalPlan) -> Iterable[Item]:
+    found = plan.fates
+    for name in (deletion.entry.id for deletion in found.doomed):
+        blocker = plan.blockers.found.get(name)
+        if plan.size.message or (plan.data.message and name in plan.losses):
+            yield _gone(name, Action.KEPT, "would be pruned; the set needs a consent")
+        elif blocker is None:
+            yield _gone(name, Action.PRUNE)
+        elif blocker.delay is Delay.DRAINING:
+            yield _gone(name, Action.PRUNE, f"once nothing uses it; now {blocker.reason}")
         else:
-            yield _gone(deletion.entry.id, Action.PRUNE)
+            yield _gone(name, Action.KEPT, blocker.reason)
     for name, reason in found.kept.items():
         yield _gone(name, Action.KEPT, reason)
     for name in found.unknown:
