@@ -30,30 +30,31 @@ from gitops_ctl.cli.installing import (
     TENANT_MANAGER,
     Planned,
     Tenant,
-    applier_rights,
     git_source,
     image_of,
     installed_image,
+    is_installed_by_helm,
     planned,
-    required_rules,
     sync_document,
     with_image,
     write,
 )
 from gitops_ctl.cli.introduce import Introduction, Remote, introduced
 from gitops_ctl.cli.output import say
+from gitops_ctl.cli.rbac import Account, Resources, RightsOptions, build_rights
 from gitops_ctl.cli.repeating import Present, as_it_will_be, has_sync, present_of, wanted_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, list_at
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, text_at
 from gitops_ctl.documents.index import DocumentCache, load_set
 from gitops_ctl.documents.schema import SchemaCatalog, is_crd
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.transport import ChildTransport, Credentials
 from gitops_ctl.git.tree import entry_at
 from gitops_ctl.kube.answers import KindNotServed
-from gitops_ctl.kube.mapper import Mapper
+from gitops_ctl.kube.mapper import Mapper, Resource
 from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.local.product import PRODUCT_MANAGER, established, product_objects
 from gitops_ctl.sync.order import RBAC_GROUP
@@ -250,20 +251,32 @@ async def _bootstrap(wish: Wish) -> None:
             present = await _present(client, wish)
             objects = tuple(wanted_objects(tenant, present, given=wish.given))
             tenant = as_it_will_be(tenant, present, given=wish.given)
-            rules = _rules_for(root, path=tenant.path)
+            target_namespace = text_at(present.sync, "spec", "targetNamespace")
+            resources = _list_resources(root, path=tenant.path, target_namespace=target_namespace)
             mapper = Mapper(client)
-            if wish.install:
+            if wish.install and not await _is_left_to_helm(client, image=wish.image):
                 product = await _product(client, image=wish.image)
                 await _install(client, mapper, wish=wish, objects=product, manager=PRODUCT_MANAGER)
                 await established(client, mapper)
             await _install(client, mapper, wish=wish, objects=objects, manager=TENANT_MANAGER)
     if has_sync(present, given=wish.given):
-        _write_next_steps(tenant, rules)
+        _write_next_steps(tenant, resources)
     else:
         say(
             "",
             f"GitSource {tenant.namespace}/{tenant.source} is pinned.  It has no Sync of its name; --path makes one.",
         )
+
+
+async def _is_left_to_helm(client: KubeClient, *, image: str) -> bool:
+    """Writing over a release would reset its values, and the next `helm upgrade` would conflict."""
+    if not await is_installed_by_helm(client):
+        return False
+    if image:
+        hint = "leave out --image, and set image.repository and image.tag with `helm upgrade`"
+        raise Refused("the manager belongs to a Helm release", code=ErrorCode.USAGE, hint=hint)
+    say("the manager belongs to a Helm release and stays as it is", err=True)
+    return True
 
 
 async def _product(client: KubeClient, *, image: str) -> list[JsonObject]:
@@ -346,24 +359,31 @@ async def _planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, ma
         return Planned(wanted)
 
 
-def _rules_for(root: Introduction, *, path: str) -> tuple[JsonObject, ...]:
-    """The least rights for the documents of the root."""
+def _list_resources(root: Introduction, *, path: str, target_namespace: str) -> Resources:
+    """Return the objects that the root commit declares, each with its resource."""
     with ObjectStore.open(root.store) as store:
         found = load_set(store, tree=root.commit.tree, path=path, cache=DocumentCache())
     catalog = SchemaCatalog(crds=(document for document in found.documents if is_crd(document)))
-    return required_rules((document.gvk, catalog.plural_of(document.gvk)) for document in found.documents)
+    resources = {}
+    for document in found.documents:
+        item, known = document.id, catalog.is_namespaced(document.gvk)
+        namespace = item.namespace or target_namespace
+        resource = Resource(document.gvk, catalog.plural_of(document.gvk), bool(namespace) if known is None else known)
+        resources[ObjectId(item.group, item.kind, namespace if resource.namespaced else "", item.name)] = resource
+    return resources
 
 
-def _write_next_steps(tenant: Tenant, rules: tuple[JsonObject, ...]) -> None:
-    rights = applier_rights(tenant.namespace, tenant.service_account, rules=rules)
+def _write_next_steps(tenant: Tenant, resources: Resources) -> None:
+    rights = build_rights(Account(tenant.namespace, tenant.service_account), resources, RightsOptions())
     sync = yaml.safe_dump(sync_document(tenant), sort_keys=False)
     give = f"gitops-ctl rights {tenant.sync} -n {tenant.namespace} | kubectl apply -f -"
     say("", f"GitSource and Sync {tenant.namespace}/{tenant.source} are there.  What is left to you:", "")
     say(f"1. {tenant.account} needs at least these rights.  Once the Sync shows its objects as held,")
     say(f"   `{give}` gives them:", "", *_indented(yaml.safe_dump_all(rights, sort_keys=False)), "")
-    if any("customresourcedefinitions" in list_at(rule, "resources") for rule in rules):
+    say("   It needs them anew for each new kind, namespace or cluster-scoped object in Git.", "")
+    if any(resource.plural == "customresourcedefinitions" for resource in resources.values()):
         say("   It applies definitions: run that again once they are applied, for the kinds that they bring.", "")
-    if any(RBAC_GROUP in list_at(rule, "apiGroups") for rule in rules):
+    if any(item.group == RBAC_GROUP for item in resources):
         say("   It applies roles: it must hold every right that they give, or have the verbs bind and escalate.")
         say("   It gets these on its own roles by `rights --escalate`; they are a path to cluster-admin.", "")
     say(f"2. The Sync belongs into Git, below {tenant.path or 'the root'}, so that its consents come from there:")

@@ -28,13 +28,6 @@ _MANAGER_PATH = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/gitops
 _SYNC_ACCOUNTS = "syncAccounts"
 _TRIES = 10
 _RBAC = "rbac.authorization.k8s.io"
-_APPLY_VERBS = ("get", "create", "patch", "delete")
-_POLICY_VERBS = {
-    ("cisco.vk", "ciscodevices"): ("topology",),
-    ("ops.cisco.vk", "iosxesoftwarerollouts"): ("activate", "approve", "control", "recover"),
-    ("worker.gpustack.ai", "topologysources"): ("endpoint",),
-}
-"""What the admission policies ask for beside plain rights, by group and plural name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,6 +202,12 @@ async def installed_image(client: KubeClient) -> str:
     return image_of(await client.find(_MANAGER_PATH) or EMPTY)
 
 
+async def is_installed_by_helm(client: KubeClient) -> bool:
+    """Return True if the manager's Deployment belongs to a Helm release."""
+    deployment = await client.find(_MANAGER_PATH) or EMPTY
+    return bool(text_at(deployment, "metadata", "annotations", "meta.helm.sh/release-name"))
+
+
 async def planned(client: KubeClient, mapper: Mapper, *, wanted: JsonObject, manager: str) -> Planned:
     """What is there now beside what the server would make of it, so that its defaults are no difference.
 
@@ -264,64 +263,6 @@ async def _admit(client: KubeClient, accounts: set[str]) -> None:
 
 
 def sync_accounts_of(admission: JsonObject | None) -> tuple[str, ...]:
-    """The accounts that the admission policies let write consents now."""
+    """The accounts that bootstrap has listed; those of the chart are under other keys."""
     text = text_at(admission or {}, "data", _SYNC_ACCOUNTS)
     return tuple(line for line in text.splitlines() if line)
-
-
-def required_rules(documents: Iterable[tuple[GroupVersionKind, str]]) -> tuple[JsonObject, ...]:
-    """The least rights that a Sync's ServiceAccount needs for these kinds: pairs of kind and plural name."""
-    groups: dict[str, set[str]] = {}
-    for gvk, plural in documents:
-        groups.setdefault(gvk.group, set()).add(plural)
-    plain = (
-        {"apiGroups": [group], "resources": sorted(plurals), "verbs": list(_APPLY_VERBS)}
-        for group, plurals in sorted(groups.items())
-    )
-    judged = (
-        {"apiGroups": [group], "resources": [plural], "verbs": list(verbs)}
-        for (group, plural), verbs in _POLICY_VERBS.items()
-        if plural in groups.get(group, ())
-    )
-    return (*plain, *judged)
-
-
-def granted(name: str, rules: Iterable[JsonObject], *, account: str, namespace: str) -> tuple[JsonObject, JsonObject]:
-    """A ClusterRole and the binding that gives it to a ServiceAccount."""
-    role: JsonObject = {
-        "apiVersion": f"{_RBAC}/v1",
-        "kind": "ClusterRole",
-        "metadata": {"name": name},
-        "rules": [*rules],
-    }
-    binding: JsonObject = {
-        "apiVersion": f"{_RBAC}/v1",
-        "kind": "ClusterRoleBinding",
-        "metadata": {"name": name},
-        "roleRef": {"apiGroup": _RBAC, "kind": "ClusterRole", "name": name},
-        "subjects": [{"kind": "ServiceAccount", "name": account, "namespace": namespace}],
-    }
-    return role, binding
-
-
-def applier_rights(namespace: str, account: str, *, rules: Iterable[JsonObject]) -> tuple[JsonObject, ...]:
-    """What a person grants to a Sync's account: the rules everywhere, and the Syncs of its own namespace.
-
-    Never Syncs of other namespaces: whoever writes one there acts as an account of that namespace.
-    """
-    name = f"{namespace}-{account}"
-    elsewhere = [rule for rule in rules if rule.get("apiGroups") != [GROUP]]
-    own = f"{account}-syncs"
-    syncs: JsonValue = [{"apiGroups": [GROUP], "resources": ["syncs"], "verbs": list(_APPLY_VERBS)}]
-    return (
-        *granted(name, elsewhere, account=account, namespace=namespace),
-        _object(f"{_RBAC}/v1", "Role", namespace, own, rules=syncs),
-        _object(
-            f"{_RBAC}/v1",
-            "RoleBinding",
-            namespace,
-            own,
-            roleRef={"apiGroup": _RBAC, "kind": "Role", "name": own},
-            subjects=[{"kind": "ServiceAccount", "name": account, "namespace": namespace}],
-        ),
-    )

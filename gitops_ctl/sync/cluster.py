@@ -248,10 +248,13 @@ class LiveCluster:
         return self._served_as.get(kind, kind)
 
     def troubles(self, unit: NamespacedName) -> Mapping[GroupVersionKind, str]:
-        """Kinds of a unit whose changes are not heard of, with the reason; for a condition that names the missing rule."""
+        """Kinds of a unit whose changes are not heard of, with the reason.
+
+        The server's text for a missing right is long and the same for every kind, so it is cut to one word.
+        """
         informers = {kind: self._informer(kind) for kind in self._needs.get(unit, ())}
         return {
-            kind: informer.health.error.message
+            kind: "forbidden" if informer.health.state is State.FORBIDDEN else informer.health.error.message
             for kind, informer in informers.items()
             if informer is not None
             and informer.health.state in (State.FORBIDDEN, State.UNREADABLE)

@@ -138,15 +138,21 @@ async def test_the_first_install_shows_root_digest_and_people_asks_once_and_inst
 
 
 async def test_it_prints_the_rights_that_are_missing_and_the_document_for_git_and_grants_nothing(desk: Desk) -> None:
+    role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: r, namespace: lab}\nrules: []\n"
+    secret = "apiVersion: v1\nkind: Secret\nmetadata: {name: s, namespace: lab}\n"
     desk.root = desk.repo.commit(
-        {"site/role.yaml": "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: r}\nrules: []\n"},
+        {"site/role.yaml": role, "site/base.yaml": secret},
         author=f"{PLATFORM} <{PLATFORM}@example.net>",
         signer=desk.keys[PLATFORM],
     )
     done = await desk.confirmed()
-    everywhere, bound, within, bound_within, document = (yaml.safe_load(part) for part in _documents(done.out))
-    assert everywhere["rules"] == [
-        {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "create", "patch", "delete"]},
+    in_lab, bound, within, bound_within, document = (yaml.safe_load(part) for part in _documents(done.out))
+    assert [(one["kind"], one["metadata"]["namespace"]) for one in (in_lab, bound)] == [
+        ("Role", "lab"),
+        ("RoleBinding", "lab"),
+    ]
+    assert in_lab["rules"] == [
+        {"apiGroups": [""], "resources": ["secrets"], "verbs": ["get", "create", "patch", "delete"]},
         {
             "apiGroups": ["rbac.authorization.k8s.io"],
             "resources": ["roles"],

@@ -8,7 +8,8 @@ from typing import Final
 from gitops_ctl.api.manifests import manifest
 from gitops_ctl.api.names import POLICY_PATH, SYSTEM_NAMESPACE
 from gitops_ctl.cli.demo.stage import Cluster, Stage
-from gitops_ctl.cli.installing import TENANT_MANAGER, Tenant, granted, tenant_objects
+from gitops_ctl.cli.installing import TENANT_MANAGER, Tenant, tenant_objects
+from gitops_ctl.cli.rbac import Account, grant
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.jsonvalue import JsonObject, objects_at, text_at
 from gitops_ctl.documents.loader import load
@@ -32,7 +33,7 @@ class Team:
     Attributes:
         namespace, name: of source and Sync.
         folder: what the Sync applies.
-        rights: of the Sync's account.
+        rights: of the Sync's account, by namespace; those for cluster-scoped kinds under the empty name.
         watched: rights of the manager, to hear of drift in kinds that are not its own.
         interval: of the source.
     """
@@ -40,14 +41,18 @@ class Team:
     namespace: str
     name: str
     folder: str
-    rights: Sequence[JsonObject]
+    rights: Mapping[str, Sequence[JsonObject]]
     watched: Sequence[JsonObject] = ()
     interval: str = "5s"
 
 
-def may_apply(group: str, *plurals: str, also: Sequence[str] = ()) -> JsonObject:
-    """The rule by which a Sync applies and prunes these resources; `also` are further verbs."""
-    return {"apiGroups": [group], "resources": [*plurals], "verbs": ["get", "create", "patch", "delete", *also]}
+def may_apply(group: str, *plurals: str, also: Sequence[str] = (), names: Sequence[str] = ()) -> JsonObject:
+    """The rule by which a Sync applies and prunes these resources; `also` are further verbs, `names` limit it."""
+    verbs = ["get", "create", "patch", "delete", *also]
+    return {"apiGroups": [group], "resources": [*plurals], "resourceNames": [*names], "verbs": verbs}
+
+
+FLEET_POLICY_RULE: Final = may_apply("", "configmaps", also=("topology",), names=("gitops-ctl-topology-policy",))
 
 
 def may_watch(group: str, *plurals: str) -> JsonObject:
@@ -106,10 +111,13 @@ class Repository:
     def _objects(self) -> Iterator[JsonObject]:
         """Rights first: a Sync that is refused waits before it tries again."""
         team = self.team
-        yield from granted(f"{team.namespace}-{_ACCOUNT}", team.rights, account=_ACCOUNT, namespace=team.namespace)
+        account = Account(team.namespace, _ACCOUNT)
+        for namespace, rules in team.rights.items():
+            if namespace not in ("", SYSTEM_NAMESPACE):
+                yield {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
+            yield from grant(account.role, rules, to=account, namespace=namespace)
         if team.watched:
-            name = f"{team.name}-informers"
-            yield from granted(name, team.watched, account=MANAGER_ACCOUNT, namespace=SYSTEM_NAMESPACE)
+            yield from grant(account.watch_role, team.watched, to=Account(SYSTEM_NAMESPACE, MANAGER_ACCOUNT))
         yield from tenant_objects(self.tenant)
 
 

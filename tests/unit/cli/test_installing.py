@@ -11,15 +11,12 @@ from gitops_ctl.cli.bootstrap import _wish
 from gitops_ctl.cli.installing import (
     Planned,
     Tenant,
-    applier_rights,
     git_source,
-    required_rules,
     sync_document,
     tenant_objects,
 )
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupVersionKind
-from gitops_ctl.core.jsonvalue import JsonObject, object_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.local.product import product_objects
 from gitops_ctl.sync.diff import Difference
 
@@ -119,47 +116,6 @@ def test_source_and_sync_are_what_our_kinds_allow() -> None:
     assert source.spec.credentials_secret_ref is not None
     assert source.spec.credentials_secret_ref.name == "lab-git"
     assert parse_sync(sync_document(TENANT)).spec.service_account_name == "applier"
-
-
-def test_the_least_rights_name_each_resource_once() -> None:
-    kinds = [
-        (GroupVersionKind("apps", "v1", "Deployment"), "deployments"),
-        (GroupVersionKind("", "v1", "Service"), "services"),
-        (GroupVersionKind("", "v1", "ConfigMap"), "configmaps"),
-        (GroupVersionKind("", "v1", "ConfigMap"), "configmaps"),
-    ]
-    assert [(rule["apiGroups"], rule["resources"]) for rule in required_rules(kinds)] == [
-        ([""], ["configmaps", "services"]),
-        (["apps"], ["deployments"]),
-    ]
-
-
-def test_the_least_rights_have_the_verbs_that_admission_asks_for() -> None:
-    kinds = [
-        (GroupVersionKind("ops.cisco.vk", "v1alpha1", "IOSXESoftwareRollout"), "iosxesoftwarerollouts"),
-        (GroupVersionKind("cisco.vk", "v1alpha1", "CiscoDevice"), "ciscodevices"),
-    ]
-    found = [(rule["resources"], rule["verbs"]) for rule in required_rules(kinds)]
-    assert found[2:] == [
-        (["ciscodevices"], ["topology"]),
-        (["iosxesoftwarerollouts"], ["activate", "approve", "control", "recover"]),
-    ]
-
-
-def test_the_printed_rights_hold_the_syncs_of_the_own_namespace_and_of_no_other() -> None:
-    kinds = [
-        (GroupVersionKind("", "v1", "ConfigMap"), "configmaps"),
-        (GroupVersionKind("gitops-ctl.dev", "v1alpha1", "Sync"), "syncs"),
-    ]
-    everywhere, bound, within, bound_within = applier_rights(
-        TENANT.namespace, TENANT.service_account, rules=required_rules(kinds)
-    )
-    assert [rule["resources"] for rule in objects_at(everywhere, "rules")] == [["configmaps"]]
-    assert [rule["resources"] for rule in objects_at(within, "rules")] == [["syncs"]]
-    assert (within["kind"], text_at(within, "metadata", "namespace")) == ("Role", "team-network")
-    for binding, role in ((bound, everywhere), (bound_within, within)):
-        assert text_at(binding, "roleRef", "name") == text_at(role, "metadata", "name")
-        assert [text_at(one, "name") for one in objects_at(binding, "subjects")] == ["applier"]
 
 
 def test_what_is_only_added_is_missing_and_what_has_another_value_is_replaced() -> None:

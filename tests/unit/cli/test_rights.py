@@ -5,7 +5,7 @@ from unittest.mock import AsyncMock
 import pytest
 
 from gitops_ctl.cli.kinds import parse_sync_name
-from gitops_ctl.cli.rights import _escalation, _notes_on_roles, _served
+from gitops_ctl.cli.rights import _notes_on_roles, _served
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.kube.mapper import Discovery, Mapper
@@ -13,12 +13,6 @@ from gitops_ctl.kube.mapper import Discovery, Mapper
 ROLE = ObjectId.parse("Role.rbac.authorization.k8s.io/network/reader")
 BINDING = ObjectId.parse("RoleBinding.rbac.authorization.k8s.io/network/readers")
 OTHER = ObjectId.parse("Role.example.net/network/actor")
-
-
-def test_escalation_is_for_the_roles_of_the_account_by_name_and_never_for_all() -> None:
-    (rule,) = _escalation([ROLE, BINDING, OTHER])
-    assert (rule["resources"], rule["resourceNames"], rule["verbs"]) == (["roles"], ["reader"], ["bind", "escalate"])
-    assert _escalation([BINDING, OTHER]) == ()
 
 
 @pytest.mark.parametrize(("escalate", "said"), [(False, "add --escalate"), (True, "warning: bind and escalate")])

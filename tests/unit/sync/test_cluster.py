@@ -136,6 +136,6 @@ def test_a_kind_that_may_not_be_watched_is_told_to_the_units_that_have_it_alone(
     stage.informer.health = Health(State.FORBIDDEN, BlockedError("may not list configmaps", code=ErrorCode.FORBIDDEN))
     having, other = NamespacedName("lab", "site"), NamespacedName("another-tenant", "site")
     stage.cluster._needs = {having: frozenset({KIND}), other: frozenset({GroupVersionKind("", "v1", "Service")})}
-    assert stage.cluster.troubles(having) == {KIND: "may not list configmaps"}
+    assert stage.cluster.troubles(having) == {KIND: "forbidden"}
     assert stage.cluster.troubles(other) == {}
     assert stage.cluster.troubles(NamespacedName("lab", "new")) == {}

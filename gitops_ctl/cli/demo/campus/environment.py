@@ -5,9 +5,10 @@ from typing import Final
 
 import yaml
 
-from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP
+from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.cli.demo.repository import (
     DEVICE_NAMESPACE,
+    FLEET_POLICY_RULE,
     Repository,
     Team,
     example_documents,
@@ -26,11 +27,13 @@ _TEAM: Final = Team(
     DEVICE_NAMESPACE,
     "campus",
     "clusters/campus",
-    rights=(
-        may_apply("cisco.vk", "ciscodevices", also=("topology",)),
-        may_apply(CONFIG_GROUP, "iosxeconfigs"),
-        may_apply("", "configmaps", also=("topology",)),
-    ),
+    rights={
+        DEVICE_NAMESPACE: (
+            may_apply("cisco.vk", "ciscodevices", also=("topology",)),
+            may_apply(CONFIG_GROUP, "iosxeconfigs"),
+        ),
+        SYSTEM_NAMESPACE: (FLEET_POLICY_RULE,),
+    },
 )
 _CONFIGS: Final = f"/apis/{CONFIG_API_VERSION}/namespaces/{DEVICE_NAMESPACE}/iosxeconfigs"
 _WORKER_ADDRESS: Final = "203.0.113.10"

@@ -17,7 +17,7 @@ TEAM: Final = Team(
     NAMESPACE,
     "network",
     FOLDER,
-    rights=(may_apply("ichor.maesh.dev", "talosclusters", "talosmachines"),),
+    rights={NAMESPACE: (may_apply("ichor.maesh.dev", "talosclusters", "talosmachines"),)},
     interval="60s",
 )
 _MACHINES_FILE: Final = f"{FOLDER}/machines.yaml"

@@ -11,15 +11,23 @@ _TEAM: Final = Team(
     "team-network",
     "lab",
     "clusters/lab",
-    rights=(
-        may_apply("", "namespaces", "configmaps", "services", "serviceaccounts"),
-        may_apply("apps", "deployments"),
-        may_apply("networking.k8s.io", "networkpolicies"),
-        # Who applies roles must hold them or may escalate.
-        may_apply("rbac.authorization.k8s.io", "roles", "rolebindings", also=("bind", "escalate")),
-        may_apply("apiextensions.k8s.io", "customresourcedefinitions"),
-        may_apply("lab.example.net", "accessports"),
-    ),
+    rights={
+        "": (
+            may_apply("", "namespaces", names=("network", "telemetry")),
+            may_apply("apiextensions.k8s.io", "customresourcedefinitions", names=("accessports.lab.example.net",)),
+        ),
+        "network": (
+            may_apply("", "configmaps"),
+            # Who applies roles must hold them or may escalate.
+            may_apply("rbac.authorization.k8s.io", "roles", "rolebindings", also=("bind", "escalate")),
+            may_apply("lab.example.net", "accessports"),
+        ),
+        "telemetry": (
+            may_apply("", "services", "serviceaccounts"),
+            may_apply("apps", "deployments"),
+            may_apply("networking.k8s.io", "networkpolicies"),
+        ),
+    },
     watched=(may_watch("lab.example.net", "accessports"),),
 )
 

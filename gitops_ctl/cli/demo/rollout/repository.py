@@ -7,7 +7,15 @@ from typing import Final
 import yaml
 
 from gitops_ctl.api.manifests import manifest
-from gitops_ctl.cli.demo.repository import DEVICE_NAMESPACE, Repository, Team, example_documents, may_apply
+from gitops_ctl.api.names import SYSTEM_NAMESPACE
+from gitops_ctl.cli.demo.repository import (
+    DEVICE_NAMESPACE,
+    FLEET_POLICY_RULE,
+    Repository,
+    Team,
+    example_documents,
+    may_apply,
+)
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.local.ports import LOOPBACK
 from gitops_ctl.local.switches import Image, Ports, Served, Switch
@@ -18,11 +26,13 @@ TEAM: Final = Team(
     NAMESPACE,
     "campus",
     _FOLDER,
-    rights=(
-        may_apply("cisco.vk", "ciscodevices", also=("topology",)),
-        may_apply("ops.cisco.vk", "iosxesoftwarerollouts", also=("approve", "activate", "control", "recover")),
-        may_apply("", "configmaps", also=("topology",)),
-    ),
+    rights={
+        DEVICE_NAMESPACE: (
+            may_apply("cisco.vk", "ciscodevices", also=("topology",)),
+            may_apply("ops.cisco.vk", "iosxesoftwarerollouts", also=("approve", "activate", "control", "recover")),
+        ),
+        SYSTEM_NAMESPACE: (FLEET_POLICY_RULE,),
+    },
     interval="60s",
 )
 _IMAGE_BYTES: Final = 4_000_000

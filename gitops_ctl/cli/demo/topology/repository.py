@@ -11,12 +11,16 @@ TEAM: Final = Team(
     "team-scheduling",
     "hall",
     FOLDER,
-    rights=(
-        may_apply("", "configmaps", "namespaces"),
-        may_apply("worker.gpustack.ai", "topologysources"),
-        may_apply("kueue.x-k8s.io", "clusterqueues", "localqueues"),
-        may_apply("nfd.k8s-sigs.io", "nodefeaturerules"),
-    ),
+    rights={
+        "": (
+            may_apply("", "namespaces", names=("training",)),
+            may_apply("worker.gpustack.ai", "topologysources"),
+            may_apply("kueue.x-k8s.io", "clusterqueues"),
+            may_apply("nfd.k8s-sigs.io", "nodefeaturerules"),
+        ),
+        "gpustack-system": (may_apply("", "configmaps"),),
+        "training": (may_apply("kueue.x-k8s.io", "localqueues"),),
+    },
     watched=(may_watch("kueue.x-k8s.io", "localqueues"), may_watch("nfd.k8s-sigs.io", "nodefeaturerules")),
 )
 NODES: Final = ("gpu-n01", "gpu-n02", "gpu-n03", "gpu-n04")

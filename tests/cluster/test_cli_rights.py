@@ -1,0 +1,138 @@
+"""`gitops-ctl rights` against a running product: what it prints is enough, and reaches no further."""
+
+import asyncio
+import subprocess
+
+import pytest
+import yaml
+
+from tests.support.cli import run_cli
+from tests.support.product import config_map, people, product_world  # noqa: F401
+from tests.support.sync_cluster import until
+
+pytestmark = pytest.mark.cluster
+
+RBAC = "rbac.authorization.k8s.io"
+
+
+class Administrator:
+    """Runs `rights` for a tenant whose account starts without any right."""
+
+    def __init__(self, world, plane):
+        self._world, self._plane = world, plane
+        self.account = f"system:serviceaccount:{world.namespace}:applier"
+
+    async def rights(self, *arguments):
+        return await run_cli("rights", *arguments, "-n", self._world.namespace, kubeconfig=self._plane.kubeconfig)
+
+    async def grant(self, *options):
+        """`rights site | kubectl apply -f -`."""
+        done = await self.rights("site", *options)
+        assert done.code == 0, done.err
+        argv = (self._plane.kubectl, f"--kubeconfig={self._plane.kubeconfig}", "apply", "-f", "-")
+        await asyncio.to_thread(subprocess.run, argv, input=done.out, text=True, check=True)
+        return done
+
+    def may(self, verb, resource, *, user="", **attributes):
+        spec = {"user": user or self.account, "resourceAttributes": {"verb": verb, "resource": resource, **attributes}}
+        review = self._plane.request("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {"spec": spec})
+        return review.body["status"]["allowed"]
+
+
+@pytest.fixture
+async def admin(world, control_plane):
+    await world.admin.delete(f"/apis/{RBAC}/v1/clusterrolebindings/{world.namespace}")
+    made = Administrator(world, control_plane)
+    await until(lambda: not made.may("get", "secrets"), what="the account has no rights")
+    yield made
+    await world.admin.delete(f"/apis/{RBAC}/v1/clusterrolebindings/gitops-ctl:{world.namespace}:applier:watch")
+
+
+def document(kind, name, namespace="", *, version="v1", **members):
+    metadata = {"name": name, **({"namespace": namespace} if namespace else {})}
+    return yaml.safe_dump({"apiVersion": version, "kind": kind, "metadata": metadata, **members})
+
+
+async def push_held(world, files):
+    commit = world.push(files)
+    await world.until_reason("ObjectsHeld", sync="site")
+    return commit
+
+
+async def test_rights_are_those_that_the_account_was_seen_to_use_and_those_that_it_lacks(world, admin, audit_log):
+    lease = document("Lease", "a", version="coordination.k8s.io/v1")
+    commit = await push_held(world, {"site/a.yaml": config_map("a"), "site/lease.yaml": lease})
+    done = await admin.grant()
+    assert done.err == ""
+    await world.until_applied(commit)
+    role, *_ = yaml.safe_load_all(done.out)
+    granted = {resource: set(rule["verbs"]) for rule in role["rules"] for resource in rule["resources"]}
+    used = {}
+    for entry in audit_log.entries(user=admin.account, namespace=world.namespace):
+        used.setdefault(entry["objectRef"]["resource"], set()).add(entry["verb"])
+    assert granted.keys() == used.keys() == {"configmaps", "leases"}
+    assert all(used[kind] <= granted[kind] for kind in used)
+    manager = "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager"
+    assert admin.may("watch", "leases", group="coordination.k8s.io", user=manager)
+
+
+async def test_one_run_lets_in_a_new_namespace_with_its_objects_and_nothing_beside_it(world, admin):
+    new = f"{world.namespace}-new"
+    files = {"site/new.yaml": document("Namespace", new), "site/secret.yaml": document("Secret", "snmp", new)}
+    commit = await push_held(world, files)
+    await admin.grant()
+    await world.until_applied(commit)
+    assert not admin.may("get", "secrets", namespace="kube-system")
+    assert not admin.may("get", "secrets", namespace=world.namespace)
+    assert not admin.may("delete", "namespaces", name="kube-system")
+
+
+async def test_a_namespace_that_nobody_declares_is_named_and_not_created(world, admin):
+    await push_held(world, {"site/secret.yaml": document("Secret", "snmp", "misspelt")})
+    done = await admin.grant()
+    assert ("misspelt" in done.out, "misspelt" in done.err) == (False, True)
+
+
+async def test_each_run_takes_away_what_an_earlier_one_gave_and_is_not_needed_now(world, admin):
+    commit = await push_held(world, {"site/secret.yaml": document("Secret", world.namespace, "default")})
+    await admin.grant("--cluster-wide")
+    await world.until_applied(commit)
+    assert admin.may("get", "secrets", namespace="kube-system")
+    await admin.grant()
+    await until(lambda: not admin.may("get", "secrets", namespace="kube-system"), what="the wide rights are gone")
+    await world.until_applied(world.push(delete=["site/secret.yaml"]))
+
+    async def is_revoked():
+        await admin.grant()
+        return not admin.may("get", "secrets", namespace="default")
+
+    await until(is_revoked, what="the Role in the namespace that is no longer used is empty")
+    assert admin.may("patch", "configmaps", namespace=world.namespace)
+
+
+async def test_rights_are_for_all_syncs_of_the_account(world, control_plane):
+    commit = world.push({"more/lease.yaml": document("Lease", "a", version="coordination.k8s.io/v1")})
+    await world.sync("more", path="more", targetNamespace=world.namespace)
+    await world.until_applied(commit, "more")
+    role, *_ = yaml.safe_load_all((await Administrator(world, control_plane).rights("more")).out)
+    assert [rule["resources"] for rule in role["rules"]] == [["configmaps"], ["leases"]]
+
+
+async def test_rights_of_a_sync_that_is_not_there_are_one_clear_error(admin):
+    done = await admin.rights("missing")
+    assert (done.code, done.out) == (1, "")
+    assert "missing" in done.err
+
+
+async def test_rights_let_a_role_be_applied_only_with_escalate(world, admin):
+    rules = [{"apiGroups": [""], "resources": ["pods"], "verbs": ["list"]}]
+    reference = {"apiGroup": RBAC, "kind": "Role", "name": "reader"}
+    files = {
+        "site/role.yaml": document("Role", "reader", version=f"{RBAC}/v1", rules=rules),
+        "site/binding.yaml": document("RoleBinding", "reader", version=f"{RBAC}/v1", roleRef=reference),
+    }
+    commit = await push_held(world, files)
+    plain = await admin.rights("gsync/site")
+    assert ("escalate" in plain.out, "--escalate" in plain.err) == (False, True)
+    await admin.grant("--escalate")
+    await world.until_applied(commit)
