@@ -53,6 +53,18 @@ _FLAGS: Final = (
         help="Secret that this image is pulled with, in each namespace with devices; may be repeated.",
     ),
     click.option(
+        "--worker-storage-class",
+        default="",
+        help="StorageClass of a new claim for the network worker's journal; the cluster's default when left out.",
+    ),
+    click.option(
+        "--worker-fs-group",
+        type=click.IntRange(min=0, max=2**31 - 1),
+        default=_DEFAULTS.worker_fs_group,
+        show_default=True,
+        help="Group that owns the volumes of the device workers; 0 leaves it to the platform, as OpenShift requires.",
+    ),
+    click.option(
         "--image-source-allow",
         type=Network(),
         multiple=True,
@@ -102,6 +114,8 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             network=Access(network),
             worker_image=image,
             worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
+            worker_storage_class=given.pop("worker_storage_class"),
+            worker_fs_group=given.pop("worker_fs_group"),
             image_source_allow=tuple(allowed),
             unsaved_blocks=unsaved == "block",
             resync_s=resync_s,

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from gitops_ctl.api.watched import without_managers
 from gitops_ctl.core.ids import GroupVersionKind, NamespacedName
-from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, int_at, object_at, text_at
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.identity import device_key
 from gitops_ctl.kube.cache import Change, Entry
@@ -45,6 +45,7 @@ NODE: Final = Resource(GroupVersionKind("", "v1", "Node"), "nodes", namespaced=F
 CONFIG_MAP: Final = Resource(GroupVersionKind("", "v1", "ConfigMap"), "configmaps", namespaced=True)
 SECRET: Final = Resource(GroupVersionKind("", "v1", "Secret"), "secrets", namespaced=True)
 POD: Final = Resource(GroupVersionKind("", "v1", "Pod"), "pods", namespaced=True)
+DAEMON_SET: Final = Resource(GroupVersionKind("apps", "v1", "DaemonSet"), "daemonsets", namespaced=True)
 LEASE: Final = Resource(GroupVersionKind("coordination.k8s.io", "v1", "Lease"), "leases", namespaced=True)
 
 BY_CLAIM: Final = "claim"
@@ -86,6 +87,8 @@ class Caches:
         self.campaigns: Informer[Campaign | None] = Informer(client, ROLLOUT, trim=campaign_of, timing=timing)
         self.leaves: Informer[SeenLeaf] = Informer(client, LEAF, trim=seen_leaf, timing=timing)
         self.leaves.cache.add_index(BY_DEVICE, lambda _key, leaf: [str(leaf.device)])
+        self.daemon_sets: Informer[JsonObject] = Informer(client, DAEMON_SET, trim=_trim_daemon_set, timing=timing)
+        """Only for a warning, so nothing waits for it."""
         self.secrets: dict[str, Informer[str]] = {}
         self.list_config_secrets: Callable[[str], Iterable[str] | None] = lambda _namespace: ()
         """Returns the Secrets that a namespace's IOSXEConfigs may use, or None while unknown; set by the manager."""
@@ -200,6 +203,19 @@ class Caches:
         return [campaign for _, campaign in self.campaigns.cache.items() if campaign is not None]
 
 
+def _trim_daemon_set(tree: JsonObject) -> JsonObject:
+    """Keep what decides where its Pods go, and their number, which changes when a Node starts to match."""
+    metadata, pod = object_at(tree, "metadata"), object_at(tree, "spec", "template", "spec")
+    placement = {name: pod[name] for name in ("nodeName", "nodeSelector", "affinity", "tolerations") if name in pod}
+    return {
+        "apiVersion": DAEMON_SET.gvk.api_version,
+        "kind": DAEMON_SET.gvk.kind,
+        "metadata": {name: metadata.get(name) for name in ("namespace", "name", "uid")},
+        "spec": {"template": {"spec": placement}},
+        "status": {"desiredNumberScheduled": int_at(tree, "status", "desiredNumberScheduled")},
+    }
+
+
 def _version(tree: JsonObject) -> str:
     return text_at(tree, "metadata", "resourceVersion")
 
@@ -259,7 +275,7 @@ class Sight:
         caches = self._caches
         if not caches.is_needed:
             return
-        self._start(caches.inventory)
+        self._start((*caches.inventory, caches.daemon_sets))
         for namespace in sorted({key.namespace for key in caches.devices.cache}):
             is_new = namespace not in caches.secrets
             informer = caches.secrets_of(namespace)

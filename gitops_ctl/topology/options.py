@@ -24,6 +24,8 @@ class Options:
         app_hosting, network: what the accounts of the two planes may do, in every namespace.
         worker_image: of the workers' Pods; without one no worker is made.
         worker_pull_secrets: names of the Secrets that it is pulled with, in the namespace of each worker.
+        worker_storage_class: of a new claim for the journal; empty for the cluster's default.
+        worker_fs_group: group that owns the workers' volumes; 0 where the platform assigns it, as OpenShift does.
         image_source_allow: networks that image sources may be in although they are not public.
         unsaved_blocks: whether a configuration of a device that is not saved blocks its upgrade, or only warns.
         resync_s: seconds after which what is not ready is looked at again, at the latest.
@@ -37,6 +39,8 @@ class Options:
     network: Access = Access.READ_WRITE
     worker_image: str = ""
     worker_pull_secrets: tuple[str, ...] = ()
+    worker_storage_class: str = ""
+    worker_fs_group: int = 65532
     image_source_allow: tuple[str, ...] = ()
     unsaved_blocks: bool = True
     resync_s: float = 15.0

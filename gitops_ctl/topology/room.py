@@ -24,6 +24,7 @@ from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.kube.workqueue import WorkQueue
 from gitops_ctl.topology.admission_proof import prove_policies
 from gitops_ctl.topology.caches import Caches, Sight
+from gitops_ctl.topology.daemonsets import DaemonSetController
 from gitops_ctl.topology.devicecontroller import DeviceController
 from gitops_ctl.topology.evidence_plan import Campaign, freshness_of, is_due
 from gitops_ctl.topology.options import Options
@@ -33,7 +34,7 @@ from gitops_ctl.topology.seen import SeenDevice, SeenLeaf, SeenLease, SeenNode
 from gitops_ctl.topology.workerscontroller import WorkersController
 from gitops_ctl.topology.workplaces import Workplaces
 
-_WORKERS: Final[Mapping[str, int]] = {"fleetpolicy": 1, "ciscodevice": 8, "deviceworkers": 2}
+_WORKERS: Final[Mapping[str, int]] = {"fleetpolicy": 1, "ciscodevice": 8, "deviceworkers": 2, "daemonset": 1}
 
 log = structlog.get_logger(__name__)
 
@@ -79,6 +80,7 @@ class TopologyRoom:
             options=self.options,
         )
         self._devices, self._workers = DeviceController(ports), WorkersController(ports)
+        self._daemon_sets = DaemonSetController(ports)
         self.queues = {name: self._queue(client, workers) for name, workers in _WORKERS.items()}
         self._sight = Sight(self.caches, changed=self._look_at_everything, connect=self._connect_secrets)
         self._connect()
@@ -125,6 +127,7 @@ class TopologyRoom:
             "fleetpolicy": self._take_policy,
             "ciscodevice": self._devices.reconcile,
             "deviceworkers": self._workers.reconcile,
+            "daemonset": self._daemon_sets.reconcile,
         }
         controllers = (
             Controller(name, self.queues[name], passes[name], workers=workers, pace=self._pace)
@@ -185,6 +188,7 @@ class TopologyRoom:
         caches.devices.add_handler(self._device_changed, rescue=devices.add)
         caches.nodes.add_handler(self._node_changed)
         caches.leases.add_handler(self._lease_changed)
+        caches.daemon_sets.add_handler(self._daemon_set_changed)
         caches.leaves.add_handler(self._leaf_changed)
         caches.campaigns.add_handler(self._campaign_changed)
         for informer in (caches.pods, caches.deployments):
@@ -231,6 +235,11 @@ class TopologyRoom:
         observed, claim = {"observedAt": device.observed_at}, device.claim
         limit_s = freshness_of(claim, policy_s=self.policy.health_freshness_s, campaigns=self.caches.asked())
         return is_due(observed, now=self._client.clock.wall(), freshness_s=limit_s)
+
+    def _daemon_set_changed(self, change: Change[JsonObject]) -> None:
+        old, new = change.values
+        if old != new:
+            self.queues["daemonset"].add(change.key)
 
     def _lease_changed(self, change: Change[SeenLease]) -> None:
         old, new = change.values

@@ -30,13 +30,6 @@ NODE_LEASES: Final = "kube-node-lease"
 _USUAL: Final = Options()
 """What a worker does by itself too."""
 
-_POD_SECURITY: Final[JsonObject] = {
-    "runAsNonRoot": True,
-    # A block volume is mounted as root's: without a group the journal could not be written.
-    "fsGroup": 65532,
-    "seccompProfile": {"type": "RuntimeDefault"},
-}
-
 _RBAC: Final = "rbac.authorization.k8s.io"
 
 
@@ -152,10 +145,14 @@ def _of_plane(tenant: Tenant, plane: Plane, options: Options, *, exists: bool) -
         yield one(resource, name, _bound("ClusterRole", f"{ROLE_PREFIX}{role}", tenant, account), at=at or namespace)
     has_worker = exists and runs(plane, options) and bool(options.worker_image)
     if plane is Plane.NETWORK and exists:
-        size: JsonObject = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
         # The journal outlives its worker, its plane and its last device: only a person removes it.
-        yield one(CLAIM, f"{account}-journal", {"spec": size})
+        yield one(CLAIM, f"{account}-journal", {"spec": _build_claim_spec(options)})
     yield one(DEPLOYMENT, account, {"spec": _deployment(tenant, plane, options)}, keep=has_worker)
+
+
+def _build_claim_spec(options: Options) -> JsonObject:
+    storage_class = {"storageClassName": options.worker_storage_class} if options.worker_storage_class else {}
+    return {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}, **storage_class}
 
 
 def _rights(tenant: Tenant, plane: Plane, options: Options) -> Iterable[tuple[str, str, str]]:
@@ -225,12 +222,14 @@ def pod_template(tenant: Tenant, plane: Plane, options: Options, *, digest: str 
         "volumeMounts": mounts,
     }
     pull_secrets: list[JsonValue] = [{"name": name} for name in options.worker_pull_secrets]
+    # A block volume is mounted as root's: without a group the journal could not be written.
+    group = {"fsGroup": options.worker_fs_group} if options.worker_fs_group else {}
     annotations = {"annotations": {names.WORKER_TEMPLATE_DIGEST: digest}} if digest else {}
     return {
         "metadata": {"labels": selected(tenant.accounts[plane], plane), **annotations},
         "spec": {
             "serviceAccountName": tenant.accounts[plane],
-            "securityContext": _POD_SECURITY,
+            "securityContext": {"runAsNonRoot": True, **group, "seccompProfile": {"type": "RuntimeDefault"}},
             **({"imagePullSecrets": pull_secrets} if pull_secrets else {}),
             "containers": [container],
             "volumes": volumes,

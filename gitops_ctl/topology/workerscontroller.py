@@ -10,6 +10,7 @@ from gitops_ctl.topology.maintenance_plan import has_open_claim
 from gitops_ctl.topology.merge import covers
 from gitops_ctl.topology.ports import Ports
 from gitops_ctl.topology.workers_plan import (
+    CLAIM,
     DEPLOYMENT,
     OWNED,
     Plane,
@@ -80,11 +81,23 @@ class WorkersController:
             return
         if live is not None and covers(live, wanted.tree):
             return
+        if live is not None and wanted.resource is CLAIM and _is_settled(live):
+            self._report_storage_class(wanted.tree, live)
+            return
         self._ports.require()
         if live is not None and live.get("roleRef", {}) != wanted.tree.get("roleRef", {}):
             # A binding never changes its role.
             await client.delete(path, uid=text_at(live, "metadata", "uid"))
         await client.apply(path, wanted.tree, manager=FIELD_MANAGER_TOPOLOGY, force=True)
+
+    def _report_storage_class(self, wanted: JsonObject, live: JsonObject) -> None:
+        asked, present = (text_at(tree, "spec", "storageClassName") for tree in (wanted, live))
+        if asked not in ("", present):
+            note = (
+                f"the claim keeps StorageClass {present or '(none)'}: Kubernetes cannot change it to {asked}. "
+                "If the claim is still Pending, delete it and restart the manager"
+            )
+            self._ports.emit(live, "Warning", "StorageClassKept", note)
 
     def _refuse(self, wanted: Wanted, live: JsonObject) -> None:
         kind = wanted.resource.gvk.kind
@@ -106,6 +119,12 @@ class WorkersController:
 def _is_watched(leaf: JsonObject) -> bool:
     """Whether a worker looks for the outcome of a claim; that of a retired device stays open, and nobody does."""
     return has_open_claim(leaf) and text_at(leaf, "status", "managerAdmission", "state") != "Settled"
+
+
+def _is_settled(claim: JsonObject) -> bool:
+    """Return True once a claim has a class or a volume. From then on the server refuses another class or a smaller size."""
+    spec = object_at(claim, "spec")
+    return "storageClassName" in spec or "volumeName" in spec
 
 
 def _is_ours(live: JsonObject) -> bool:

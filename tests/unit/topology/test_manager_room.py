@@ -45,7 +45,7 @@ def test_a_manager_with_the_switch_makes_nodes_by_the_policy_and_binds_its_ledge
         policy = await world.get(f"/api/v1/namespaces/{SYSTEM}/configmaps/{POLICY_NAME}")
         assert policy["metadata"]["annotations"]["topology.cisco.vk/ledger-uid"]
         assert rooms.devices.passes()["Ready"] > 0
-        assert set(rooms.devices.queues) == {"fleetpolicy", "ciscodevice", "deviceworkers"}
+        assert set(rooms.devices.queues) == {"fleetpolicy", "ciscodevice", "deviceworkers", "daemonset"}
 
     in_device_world(story)
 

@@ -133,3 +133,18 @@ def test_no_template_waits_for_the_claim_on_a_retired_device() -> None:
         await world.until(is_newer, what="the template is the new one", timeout_s=60.0)
 
     in_device_world(story)
+
+
+def test_a_claim_without_a_class_gets_the_named_one_and_then_keeps_it() -> None:
+    async def story(world: DeviceWorld) -> None:
+        await begin(world)
+        for name in ("fast", "other"):
+            await world.stop()
+            await world.start(replace(OPTIONS, worker_storage_class=name, worker_image=f"gitops-ctl:{name}"))
+            await world.clock.sleep(30.0)
+            claim = await world.get(f"/api/v1/namespaces/{NAMESPACE}/persistentvolumeclaims/{NETWORK_ACCOUNT}-journal")
+            assert claim["spec"]["storageClassName"] == "fast"
+            assert await image(world, NETWORK_ACCOUNT) == f"gitops-ctl:{name}"
+            assert any(entry[1] == "StorageClassKept" for entry in world.told) is (name == "other")
+
+    in_device_world(story)

@@ -71,6 +71,11 @@ def test_a_worker_can_pull_its_image_and_write_its_journal() -> None:
     assert (spec["imagePullSecrets"], spec["securityContext"]["fsGroup"]) == ([{"name": "registry"}], 65532)
 
 
+def test_a_worker_names_no_user_or_group_where_the_platform_assigns_them() -> None:
+    deployed = objects(replace(OPTIONS, worker_fs_group=0))[f"Deployment/{NETWORK_ACCOUNT}"]
+    assert set(deployed["spec"]["template"]["spec"]["securityContext"]) == {"runAsNonRoot", "seccompProfile"}
+
+
 def test_two_accounts_and_two_deployments_serve_a_namespace() -> None:
     found = objects()
     for account in (APP_ACCOUNT, NETWORK_ACCOUNT):
