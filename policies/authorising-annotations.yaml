@@ -24,8 +24,8 @@ spec:
           oldObject.metadata.annotations['gitops-ctl.dev/allow-prune'] == object.metadata.annotations['gitops-ctl.dev/allow-prune'])
   validations:
     - expression: >-
-        has(params.data) && 'syncAccounts' in params.data &&
-        params.data.syncAccounts.split('\n').exists(account, account == request.userInfo.username)
+        has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,
+          list in params.data && request.userInfo.username in params.data[list].split('\n'))
       messageExpression: >-
         'gitops-ctl.dev/allow-prune is written by the ServiceAccount of a Sync only, not by ' + request.userInfo.username +
         ': sign the consent into Git'

@@ -29,8 +29,8 @@ spec:
   validations:
     - expression: >-
         has(params.data) &&
-        (('syncAccounts' in params.data &&
-          params.data.syncAccounts.split('\n').exists(account, account == request.userInfo.username)) ||
+        (['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,
+           list in params.data && request.userInfo.username in params.data[list].split('\n')) ||
          ('writers' in params.data &&
           params.data.writers.split('\n').exists(account, account == request.userInfo.username)))
       messageExpression: >-

@@ -22,8 +22,8 @@ spec:
   variables:
     - name: fromGit
       expression: >-
-        has(params.data) && 'syncAccounts' in params.data &&
-        params.data.syncAccounts.split('\n').exists(account, account == request.userInfo.username)
+        has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,
+          list in params.data && request.userInfo.username in params.data[list].split('\n'))
     - name: new
       expression: dyn(object.spec)
     - name: old

@@ -40,8 +40,8 @@ spec:
         string(has(oldObject.spec.cni.operation.breakLock) && oldObject.spec.cni.operation.breakLock)
     - name: fromGit
       expression: >-
-        has(params.data) && 'syncAccounts' in params.data &&
-        params.data.syncAccounts.split('\n').exists(account, account == request.userInfo.username)
+        has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,
+          list in params.data && request.userInfo.username in params.data[list].split('\n'))
   validations:
     - expression: variables.consent == '' || variables.consent == variables.oldConsent || variables.fromGit
       messageExpression: >-

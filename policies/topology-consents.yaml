@@ -30,8 +30,8 @@ spec:
         key in variables.new && !(key in variables.old && variables.old[key] == variables.new[key]))
   validations:
     - expression: >-
-        variables.written.size() == 0 || (has(params.data) && 'syncAccounts' in params.data &&
-        params.data.syncAccounts.split('\n').exists(account, account == request.userInfo.username))
+        variables.written.size() == 0 || (has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,
+          list in params.data && request.userInfo.username in params.data[list].split('\n')))
       messageExpression: >-
         variables.written.join(', ') + ' is written by the ServiceAccount of a Sync only, not by ' +
         request.userInfo.username + ': sign the consent into Git'

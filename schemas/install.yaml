@@ -9898,9 +9898,12 @@ metadata:
     app.kubernetes.io/instance: gitops-ctl
     app.kubernetes.io/version: 0.1.0
     app.kubernetes.io/part-of: gitops-ctl
+  annotations:
+    helm.sh/resource-policy: keep
 data:
   manager: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
   writers: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
+  tenantAccounts: ''
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -9941,8 +9944,8 @@ spec:
       != null && has(oldObject.metadata.annotations) &&\n  'gitops-ctl.dev/allow-prune' in oldObject.metadata.annotations
       &&\n  oldObject.metadata.annotations['gitops-ctl.dev/allow-prune'] == object.metadata.annotations['gitops-ctl.dev/allow-prune'])"
   validations:
-  - expression: has(params.data) && 'syncAccounts' in params.data && params.data.syncAccounts.split('\n').exists(account,
-      account == request.userInfo.username)
+  - expression: "has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n  list in params.data
+      && request.userInfo.username in params.data[list].split('\\n'))"
     messageExpression: '''gitops-ctl.dev/allow-prune is written by the ServiceAccount of a Sync only, not by '' + request.userInfo.username
       + '': sign the consent into Git'''
     message: gitops-ctl.dev/allow-prune is written by the ServiceAccount of a Sync only
@@ -10110,6 +10113,178 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: gitops-ctl-installation
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: ConfigMap
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - ''
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      - DELETE
+      resources:
+      - configmaps
+      - secrets
+      - serviceaccounts
+      - serviceaccounts/token
+      - services
+      - persistentvolumeclaims
+    - apiGroups:
+      - ''
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - pods
+      - pods/ephemeralcontainers
+      - replicationcontrollers
+    - apiGroups:
+      - ''
+      apiVersions:
+      - '*'
+      operations:
+      - DELETE
+      resources:
+      - namespaces
+    - apiGroups:
+      - apps
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      - DELETE
+      resources:
+      - deployments
+      - deployments/scale
+      - replicasets
+      - statefulsets
+      - daemonsets
+    - apiGroups:
+      - batch
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      resources:
+      - jobs
+      - cronjobs
+    - apiGroups:
+      - coordination.k8s.io
+      apiVersions:
+      - '*'
+      operations:
+      - CREATE
+      - UPDATE
+      - DELETE
+      resources:
+      - leases
+    - apiGroups:
+      - rbac.authorization.k8s.io
+      apiVersions:
+      - '*'
+      operations:
+      - UPDATE
+      - DELETE
+      resources:
+      - roles
+      - rolebindings
+      - clusterroles
+      - clusterrolebindings
+    - apiGroups:
+      - apiextensions.k8s.io
+      apiVersions:
+      - '*'
+      operations:
+      - UPDATE
+      - DELETE
+      resources:
+      - customresourcedefinitions
+  matchConditions:
+  - name: the-account-of-a-sync
+    expression: "has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n  list in params.data
+      && request.userInfo.username in params.data[list].split('\\n'))"
+  variables:
+  - name: resource
+    expression: request.resource.resource
+  - name: objects
+    expression: '[dyn(object), dyn(oldObject)].filter(one, one != null)'
+  - name: name
+    expression: 'oldObject != null ? dyn(oldObject).metadata.name : has(request.name) ? request.name : '''''
+  - name: home
+    expression: params.metadata.namespace
+  - name: place
+    expression: 'has(request.namespace) ? request.namespace : '''''
+  - name: labels
+    expression: 'oldObject == null ? {} : dyn(oldObject).metadata.?labels.orValue({})'
+  - name: isInstalled
+    expression: variables.labels[?'app.kubernetes.io/part-of'].orValue('') in ['gitops-ctl', 'managed-topology'] && variables.labels[?'app.kubernetes.io/component'].orValue('')
+      != 'topology-policy' && !('gitops-ctl.dev/owner' in variables.labels)
+  - name: isReserved
+    expression: "variables.resource == 'namespaces' ? variables.name == variables.home : variables.resource == 'customresourcedefinitions'
+      ? variables.name.endsWith('.gitops-ctl.dev') : variables.place == variables.home && (\n  variables.resource + '/' +
+      variables.name in\n    ['configmaps/gitops-ctl-admission', 'configmaps/gitops-ctl-topology', 'deployments/gitops-ctl-manager',\n
+      \    'leases/gitops-ctl-manager'] ||\n  (variables.resource == 'secrets' && variables.objects.exists(one, one.?type.orValue('')
+      == 'helm.sh/release.v1')))"
+  - name: accounts
+    expression: "variables.resource == 'serviceaccounts' ? [variables.name] : variables.objects.map(one, string(\n  variables.resource
+      == 'secrets' ? one.metadata.?annotations[?'kubernetes.io/service-account.name'].orValue('') :\n  variables.resource
+      == 'pods' ? one.spec.?serviceAccountName.orValue('') :\n  variables.resource == 'cronjobs' ? one.spec.jobTemplate.spec.template.spec.?serviceAccountName.orValue('')
+      :\n  one.?spec.?template.?spec.?serviceAccountName.orValue('')))"
+  - name: trusted
+    expression: (params.data[?'manager'].orValue('') + '\n' + params.data[?'workers'].orValue('')).split('\n')
+  validations:
+  - expression: '!variables.isInstalled && !variables.isReserved'
+    messageExpression: 'variables.resource + ''/'' + variables.name + '' belongs to the installation of gitops-ctl, which
+      the ServiceAccount of a Sync '' + ''cannot change: remove it from Git, or set the chart value admission.selfManaged'''
+    message: the ServiceAccount of a Sync cannot change the installation of gitops-ctl
+    reason: Forbidden
+  - expression: '!variables.accounts.exists(name, ''system:serviceaccount:'' + variables.place + '':'' + name in variables.trusted)'
+    message: the ServiceAccounts of the manager and the cluster workers are closed to Syncs; use another ServiceAccount
+    reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: gitops-ctl-keep-parameters
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  failurePolicy: Ignore
+  paramKind:
+    apiVersion: v1
+    kind: ConfigMap
+  matchConstraints:
+    resourceRules:
+    - apiGroups:
+      - none.invalid
+      apiVersions:
+      - v1
+      operations:
+      - CREATE
+      resources:
+      - nothing
+  validations:
+  - expression: 'true'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: gitops-ctl-kube-proxy-consent
 spec:
   failurePolicy: Fail
@@ -10170,8 +10345,8 @@ spec:
       : '') !=\n(oldObject != null && has(oldObject.metadata.labels) && 'gitops-ctl.dev/owner' in oldObject.metadata.labels\n
       \ ? oldObject.metadata.labels['gitops-ctl.dev/owner'] : '')"
   validations:
-  - expression: "has(params.data) && (('syncAccounts' in params.data &&\n  params.data.syncAccounts.split('\\n').exists(account,
-      account == request.userInfo.username)) ||\n ('writers' in params.data &&\n  params.data.writers.split('\\n').exists(account,
+  - expression: "has(params.data) && (['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n   list in params.data
+      && request.userInfo.username in params.data[list].split('\\n')) ||\n ('writers' in params.data &&\n  params.data.writers.split('\\n').exists(account,
       account == request.userInfo.username)))"
     messageExpression: '''the marks of gitops-ctl.dev (owner, owner-id, introduced-by, introduced-commit) are written by the
       controller only, not by '' + request.userInfo.username'
@@ -10203,8 +10378,8 @@ spec:
     expression: oldObject == null || object.spec != oldObject.spec
   variables:
   - name: fromGit
-    expression: has(params.data) && 'syncAccounts' in params.data && params.data.syncAccounts.split('\n').exists(account,
-      account == request.userInfo.username)
+    expression: "has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n  list in params.data
+      && request.userInfo.username in params.data[list].split('\\n'))"
   - name: new
     expression: dyn(object.spec)
   - name: old
@@ -10797,8 +10972,8 @@ spec:
       string(has(oldObject.spec.cni.operation.resume) ? oldObject.spec.cni.operation.resume : 0) + '' '' + string(has(oldObject.spec.cni.operation.cancel)
       && oldObject.spec.cni.operation.cancel) + '' '' + string(has(oldObject.spec.cni.operation.breakLock) && oldObject.spec.cni.operation.breakLock)'
   - name: fromGit
-    expression: has(params.data) && 'syncAccounts' in params.data && params.data.syncAccounts.split('\n').exists(account,
-      account == request.userInfo.username)
+    expression: "has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n  list in params.data
+      && request.userInfo.username in params.data[list].split('\\n'))"
   validations:
   - expression: variables.consent == '' || variables.consent == variables.oldConsent || variables.fromGit
     messageExpression: '''ichor.maesh.dev/confirm-kube-proxy-switch is written by the ServiceAccount of a Sync only, not by
@@ -10849,8 +11024,8 @@ spec:
     expression: '[''gitops-ctl.dev/allow-drain'', ''gitops-ctl.dev/allow-node-drop'', ''gitops-ctl.dev/drain-window''].filter(key,
       key in variables.new && !(key in variables.old && variables.old[key] == variables.new[key]))'
   validations:
-  - expression: variables.written.size() == 0 || (has(params.data) && 'syncAccounts' in params.data && params.data.syncAccounts.split('\n').exists(account,
-      account == request.userInfo.username))
+  - expression: "variables.written.size() == 0 || (has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n
+      \ list in params.data && request.userInfo.username in params.data[list].split('\\n')))"
     messageExpression: 'variables.written.join('', '') + '' is written by the ServiceAccount of a Sync only, not by '' + request.userInfo.username
       + '': sign the consent into Git'''
     message: a consent is written by the ServiceAccount of a Sync only
@@ -11005,6 +11180,52 @@ metadata:
     app.kubernetes.io/part-of: gitops-ctl
 spec:
   policyName: gitops-ctl-device-topology
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: gitops-ctl-installation
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+spec:
+  policyName: gitops-ctl-installation
+  paramRef:
+    name: gitops-ctl-admission
+    namespace: gitops-ctl-system
+    parameterNotFoundAction: Allow
+  matchResources:
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: In
+        values:
+        - gitops-ctl-system
+        - gpustack-system
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: gitops-ctl-keep-parameters
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  policyName: gitops-ctl-keep-parameters
+  paramRef:
+    name: gitops-ctl-admission
+    namespace: gitops-ctl-system
+    parameterNotFoundAction: Allow
   validationActions:
   - Deny
 ---

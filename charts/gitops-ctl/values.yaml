@@ -32,8 +32,9 @@ workerResources:
   limits:
     memory: 512Mi
 
-# Kinds that the manager watches for drift, with its own rights and never anything but list and watch.  An object of any other kind is
-# read by name, as the ServiceAccount of its Sync, at each interval.  Neither "*" nor Secrets are accepted.
+# Kinds that the manager watches for drift, with its own rights and never anything but list and watch; `gitops-ctl rights` adds the
+# other kinds of a Sync.  What is not watched is read by name, as the ServiceAccount of its Sync, at each interval.  Neither "*" nor
+# Secrets are accepted.
 informers:
   - group: ""
     resources: [configmaps, limitranges, namespaces, persistentvolumeclaims, resourcequotas, serviceaccounts, services]
@@ -84,12 +85,15 @@ managedTopology:
   options: {}
   #  app-hosting-access: readOnly
   #  image-source-allow: [10.0.0.0/8]
+  #  worker-storage-class: gp3
 
 admission:
   # False leaves the policies out: then a person with kubectl can write what only Git should say.
   enabled: true
   # User names that may write statuses and Inventories beside the manager, for the time of a restore.
   restorers: []
+  # True lets Syncs change gitops-ctl itself: its lists, definitions, roles and Deployments.  Their authors can then lift every guard.
+  selfManaged: false
 
 # A Service for push webhooks.  TLS is ended before it; a push only makes the next poll come at once.
 # A standby answers 503: with more than one replica some pushes wait for the poll.
@@ -98,6 +102,10 @@ webhook:
   port: 80
 
 logLevel: info
+
+# User and group ID of all Pods: a number, `platform` to leave them to the cluster, or `auto`, which is `platform` on OpenShift
+# and 65532 elsewhere.
+runAsUser: auto
 
 resources:
   requests:

@@ -92,6 +92,21 @@ GO_PACKAGE: Final = CondaPackage(
     55_702_505,
     ("go",),
 )
+HELM_PACKAGES: Final = {
+    3: CondaPackage(
+        "kubernetes-helm-3.19.0-h519d9b9_0.conda",
+        "fe3c66055645592d83f85603ad03392cb1df5fa205786f6b3dd5e8548009a899",
+        13_138_650,
+        ("bin/helm",),
+    ),
+    4: CondaPackage(
+        "kubernetes-helm-4.2.0-h519d9b9_0.conda",
+        "3ffe57d53a8e727ac8c896efad0c2cd334bda2aa9d79332a0b63beccbbff693b",
+        14_583_884,
+        ("bin/helm",),
+    ),
+}
+"""By major version; the chart is tested with both."""
 
 
 def is_supported_platform() -> bool:

@@ -359,6 +359,7 @@ rules:
 - apiGroups:
   - apps
   resources:
+  - daemonsets
   - deployments
   verbs:
   - list
@@ -860,11 +861,14 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     app.kubernetes.io/part-of: gitops-ctl
     app.kubernetes.io/managed-by: Helm
+  annotations:
+    helm.sh/resource-policy: keep
 data:
   manager: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
   writers: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
   appHosting: gitops-ctl-app-hosting
   networkManagement: gitops-ctl-network-management
+  tenantAccounts: ''
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -1480,6 +1484,34 @@ spec:
       - key: kubernetes.io/metadata.name
         operator: In
         values:
+        - namespace-placeholder
+  validationActions:
+  - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: gitops-ctl-installation
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+    app.kubernetes.io/managed-by: Helm
+spec:
+  policyName: gitops-ctl-installation
+  paramRef:
+    name: gitops-ctl-admission
+    namespace: gitops-ctl-system
+    parameterNotFoundAction: Allow
+  matchResources:
+    namespaceSelector:
+      matchExpressions:
+      - key: kubernetes.io/metadata.name
+        operator: In
+        values:
+        - gitops-ctl-system
+        - gpustack-system
         - namespace-placeholder
   validationActions:
   - Deny

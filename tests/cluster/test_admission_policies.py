@@ -239,7 +239,7 @@ def listing(admin: PlainApi, chart: Installation) -> Iterator[str]:
 
 
 def test_an_account_counts_from_the_moment_it_is_listed(who: Identity, admin: PlainApi, namespace: str, listing: str):
-    listed = admin.get(listing).body["data"]["syncAccounts"] + f"\nsystem:serviceaccount:{namespace}:default"
+    listed = f"system:serviceaccount:{namespace}:other\nsystem:serviceaccount:{namespace}:default"
     assert admin.merge(listing, {"data": {"syncAccounts": listed}}).status == 200
     tree = annotated(a_sync(namespace=namespace), allow_prune=DIGEST)
     eventually(lambda: who("other account").post(f"{syncs(namespace)}?dryRun=All", tree).status == 201)

@@ -69,7 +69,12 @@ LONGEST = (
     *("tests/cluster/test_promise_07_killed_at_every_write.py", "tests/simulation/test_one_fault.py"),
     *("tests/e2e/test_readme.py", "tests/cluster/test_device_topology.py", "tests/cluster/test_sync_basics.py"),
     *("tests/peers/test_gitea_adapter_faults.py", "tests/cluster/test_authority_attacks.py"),
-    *("tests/cluster/test_cli_bootstrap.py", "tests/cluster/test_source_faults.py", "tests/peers/test_git_crash.py"),
+    *(
+        "tests/cluster/test_chart_helm.py",
+        "tests/cluster/test_cli_bootstrap.py",
+        "tests/cluster/test_source_faults.py",
+        "tests/peers/test_git_crash.py",
+    ),
 )
 """Files of about a minute and more.  A worker that began one of them at the end would work long after the others are done."""
 _TURN_OF = {file: name for name, files in (TURNS | NOT_BESIDE_EACH_OTHER).items() for file in files.split()}

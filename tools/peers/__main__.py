@@ -13,6 +13,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.local.binaries import PROGRAMS, find_binaries
 from gitops_ctl.local.build import Builder
 from gitops_ctl.local.cache import peers_cache
+from gitops_ctl.local.conda import HELM_PACKAGES, install_package
 from gitops_ctl.local.gitea import find_gitea
 from gitops_ctl.local.kueue import KUEUE_CRDS
 from gitops_ctl.local.kwok import STAGES
@@ -33,7 +34,9 @@ async def build_all(progress: Progress) -> int:
     """Have every component; returns how many programs and published files there are."""
     await find_binaries(progress=progress)
     await find_gitea(progress=progress)
-    programs = len(PROGRAMS) + 1
+    for package in HELM_PACKAGES.values():
+        await install_package(package, progress=progress)
+    programs = len(PROGRAMS) + 1 + len(HELM_PACKAGES)
     for group in _COMPILED:
         programs += len(await Builder(progress=progress).programs(group))
     files = 0

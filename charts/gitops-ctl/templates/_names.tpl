@@ -20,3 +20,11 @@ gitops-ctl-manager
 {{- define "gitops-ctl.argument" -}}
 {{ if kindIs "string" . }}{{ . }}{{ else }}{{ toJson . }}{{ end }}
 {{- end }}
+
+{{- /* User and group ID of the Pods; empty where the platform assigns them. `--reuse-values` can leave the value unset. */}}
+{{- define "gitops-ctl.user" -}}
+{{- $user := include "gitops-ctl.argument" (.Values.runAsUser | default "auto") }}
+{{- if eq $user "auto" }}
+{{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}65532{{ end }}
+{{- else if ne $user "platform" }}{{ $user }}{{ end }}
+{{- end }}

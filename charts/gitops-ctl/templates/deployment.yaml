@@ -41,9 +41,11 @@ spec:
       {{- end }}
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
+        {{- with include "gitops-ctl.user" $ }}
+        runAsUser: {{ . }}
+        runAsGroup: {{ . }}
+        fsGroup: {{ . }}
+        {{- end }}
         seccompProfile:
           type: RuntimeDefault
       containers:
@@ -77,6 +79,7 @@ spec:
             - --managed-topology
             - --fleet-policy={{ .Values.managedTopology.fleetPolicy }}
             - --worker-image={{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}
+            - --worker-fs-group={{ include "gitops-ctl.user" . | default "0" }}
             {{- range .Values.imagePullSecrets }}
             - --worker-pull-secret={{ .name }}
             {{- end }}

@@ -84,7 +84,8 @@ rules:
     resources: [pods, serviceaccounts]
     verbs: [list, watch]
   - apiGroups: [apps]
-    resources: [deployments]
+    # DaemonSets: those that put Pods on the Nodes of devices are reported.
+    resources: [daemonsets, deployments]
     verbs: [list, watch]
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingadmissionpolicies, validatingadmissionpolicybindings]

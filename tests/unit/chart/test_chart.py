@@ -378,50 +378,15 @@ def test_informers_look_and_nothing_else():
     assert role["rules"] == [{"apiGroups": ["apps"], "resources": ["deployments"], "verbs": ["list", "watch"]}]
 
 
-def test_the_lists_of_the_policies_come_from_the_tenants():
-    data = the(chart_objects(VALUES["everything"]), "ConfigMap", "gitops-ctl-admission")["data"]
-    assert data["syncAccounts"].split("\n") == [
-        "system:serviceaccount:team-a:applier",
-        "system:serviceaccount:team-a:reader",
-        "system:serviceaccount:team-b:applier",
-    ]
-    assert data["writers"].split("\n") == [
-        "system:serviceaccount:gitops-ctl-system:gitops-ctl-manager",
-        "restorer@example.net",
-    ]
-
-
-def test_without_tenants_the_list_is_left_to_whoever_names_the_first_account():
-    assert set(the(chart_objects(), "ConfigMap", "gitops-ctl-admission")["data"]) == {"manager", "writers"}
-
-
-def test_every_policy_denies_and_has_the_list_as_parameter_where_it_asks_who_writes():
-    objects = chart_objects({"managedTopology": {"enabled": True, "namespaces": ["team-a"]}})
-    policies = {tree["metadata"]["name"]: tree["spec"] for tree in of_kind(objects, "ValidatingAdmissionPolicy")}
-    assert set(policies) == {f"gitops-ctl-{path.stem}" for path in (CHART / "policies").glob("*.yaml")}
-    for binding in of_kind(objects, "ValidatingAdmissionPolicyBinding"):
-        spec = binding["spec"]
-        policy = policies.pop(spec["policyName"])
-        assert policy["failurePolicy"] == "Fail"
-        assert spec["validationActions"] == ["Deny"]
-        is_about_namespaces = spec["policyName"] == "gitops-ctl-topology-references"
-        # About Leases and Nodes of everybody: the heartbeats of other Nodes must not depend on our ConfigMap.
-        is_about_everybody = spec["policyName"] in (
-            "gitops-ctl-device-foreign-leases",
-            "gitops-ctl-device-foreign-nodes",
-        )
-        reference = {
-            "name": "gitops-ctl-topology" if is_about_namespaces else "gitops-ctl-admission",
-            "namespace": "gitops-ctl-system",
-            "parameterNotFoundAction": "Allow" if is_about_everybody else "Deny",
-        }
-        assert spec.get("paramRef") == (reference if "paramKind" in policy else None)
-    assert policies == {}
-
-
-def test_admission_can_be_left_out():
-    objects = chart_objects({"admission": {"enabled": False}})
-    assert not [tree for tree in objects if "Admission" in tree["kind"] or "admission" in tree["metadata"]["name"]]
+@pytest.mark.parametrize(("value", "user"), [("auto", 65532), ("platform", None), (1000730000, 1000730000)])
+def test_all_pods_run_as_the_named_user_or_leave_it_to_the_platform(value, user):
+    values = {"runAsUser": value, "workers": WORKERS, "managedTopology": {"enabled": True}}
+    deployments = of_kind(chart_objects(values), "Deployment")
+    first, *others = (tree["spec"]["template"]["spec"] for tree in deployments)
+    for pod in (first, *others):
+        assert [pod["securityContext"].get(name) for name in ("runAsUser", "runAsGroup", "fsGroup")] == [user] * 3
+        assert pod["securityContext"]["runAsNonRoot"] is True
+    assert f"--worker-fs-group={user or 0}" in first["containers"][0]["args"]
 
 
 @pytest.mark.parametrize(
@@ -429,6 +394,7 @@ def test_admission_can_be_left_out():
     [
         {"unknown": 1},
         {"replicas": 0},
+        {"runAsUser": 0},
         {"informers": [{"group": "", "resources": ["secrets"]}]},
         {"informers": [{"group": "", "resources": ["*"]}]},
         {"informers": [{"group": "*", "resources": ["pods"]}]},

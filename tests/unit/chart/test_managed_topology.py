@@ -155,7 +155,13 @@ def test_every_flag_can_be_set_by_a_value() -> None:
         """Only its options count."""
 
     flags = {parameter.opts[0].removeprefix("--") for parameter in probe.__click_params__}  # type: ignore[attr-defined]
-    assert named == flags - {"managed-topology", "fleet-policy", "worker-image", "worker-pull-secret"}
+    assert named == flags - {
+        "managed-topology",
+        "fleet-policy",
+        "worker-image",
+        "worker-pull-secret",
+        "worker-fs-group",
+    }
 
 
 def test_the_ledger_is_kept_and_holds_nothing_of_the_chart() -> None:

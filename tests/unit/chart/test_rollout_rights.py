@@ -127,9 +127,10 @@ def test_every_role_that_the_manager_binds_is_shipped_and_may_be_bound() -> None
     assert shipped == set(may_bind) == bound
 
 
-def test_nothing_judges_kinds_of_kubernetes_until_managed_topology_is_switched_on() -> None:
+def test_nothing_judges_everybodys_writes_to_kinds_of_kubernetes_until_managed_topology_is_switched_on() -> None:
     def judged(*, on: bool) -> set[str]:
         bound = {tree["spec"]["policyName"] for tree in rendered(on=on) if tree["kind"].endswith("PolicyBinding")}
+        bound -= {"gitops-ctl-installation"}  # it judges the accounts of Syncs only
         return {
             resource
             for tree in rendered(on=on)

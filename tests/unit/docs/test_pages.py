@@ -174,7 +174,16 @@ def test_flags_between_backticks_are_flags_of_some_command():
         )
         known |= {option for one in inner for parameter in one.params for option in parameter.opts}
     known |= {"--only", "--quick", "--rounds", "--json"}  # of the benchmark
-    foreign = {"--help", "--version", "--server-side", "--force-with-lease", "--unshallow", "--textmode", "--no-color"}
+    foreign = {
+        "--help",
+        "--version",
+        "--server-side",
+        "--force-conflicts",
+        "--force-with-lease",
+        "--unshallow",
+        "--textmode",
+        "--no-color",
+    }
     for page in PAGES:
         for flag in re.findall(r"`(--[a-z-]+)", without_fences(page.read_text())):
             assert flag in known | foreign, f"{page.name}: no command has {flag}"
