@@ -7,11 +7,13 @@ from pathlib import Path
 
 import yaml
 
+from gitops_ctl.cli.output import say
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.git.program import setting
-from gitops_ctl.trust.openpgp import CertificateRefused, fingerprint_in
+from gitops_ctl.trust.keys import Owner, OwnerKind, TrustedKey
+from gitops_ctl.trust.openpgp import CertificateRefused, load_certificate, split_certificates
 from gitops_ctl.trust.sshkey import SshFormatError, SshUnsupported, parse_key_line
 
 _KEY_LINE = re.compile(r"(ssh|ecdsa|sk)-\S+\s+AAAA")
@@ -52,20 +54,43 @@ def key_from_git(directory: Path) -> NamedKey:
     return NamedKey(name, key, setting("user.email", directory=directory))
 
 
-def read_key(source: str) -> JsonObject:
-    """The entry of `keys[]` for a public key.
+def read_keys(person: NamedKey) -> list[JsonObject]:
+    """Return the entries of `keys[]` for an SSH public key, or for each usable certificate of an OpenPGP key file.
 
     Raises:
-        Refused: it is neither an SSH public key nor an armored OpenPGP certificate.
+        Refused: the source holds no usable public key.
     """
+    source = person.source
     text = source if _KEY_LINE.match(source) else _file(source)
     try:
         if text.lstrip().startswith("-----BEGIN PGP PUBLIC KEY BLOCK-----"):
-            return {"openpgp": {"fingerprint": fingerprint_in(text).upper(), "certificate": text.strip() + "\n"}}
+            return _read_openpgp_keys(text, person=person)
         key = parse_key_line(" ".join(text.split()[:2]))
     except (CertificateRefused, SshFormatError, SshUnsupported) as error:
         raise Refused(f"the public key cannot be used: {error}", code=ErrorCode.USAGE, subject=source[:200]) from error
-    return {"ssh": f"{key.type} {text.split()[1]}"}
+    return [{"ssh": f"{key.type} {text.split()[1]}"}]
+
+
+def _read_openpgp_keys(text: str, *, person: NamedKey) -> list[JsonObject]:
+    certificates = split_certificates(text)
+    trusted = TrustedKey(Owner(OwnerKind.PERSON, person.name))
+    entries: list[JsonObject] = []
+    problems: list[str] = []
+    for fingerprint, armored in certificates.items():
+        try:
+            load_certificate(armored, fingerprint=fingerprint, trusted=trusted)
+        except CertificateRefused as error:
+            problems.append(f"certificate {fingerprint.upper()}: {error}")
+            continue
+        entries.append({"openpgp": {"fingerprint": fingerprint.upper(), "certificate": armored}})
+        if len(certificates) > 1:
+            # An export of a whole keyring would make other people's keys this person's.
+            say(f"warning: {person.source}: listing certificate {fingerprint.upper()} for {person.name}", err=True)
+    if not entries:
+        raise CertificateRefused("; ".join(problems))
+    for problem in problems:
+        say(f"warning: {person.source}: leaving out {problem}", err=True)
+    return entries
 
 
 def first_policy(people: Sequence[tuple[NamedKey, JsonObject]], *, policy_path: str) -> str:

@@ -9,7 +9,7 @@ import click
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkoutfiles import repository_path
-from gitops_ctl.cli.firstpolicy import NamedKey, first_policy, key_from_git, read_key
+from gitops_ctl.cli.firstpolicy import NamedKey, first_policy, key_from_git, read_keys
 from gitops_ctl.cli.history import open_checkout, top_of
 from gitops_ctl.cli.output import Format, Result, Table, output_option, say, write_result
 from gitops_ctl.cli.trusttest import test
@@ -62,7 +62,7 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
     if strangers := sorted(addresses.keys() - {one.name for one in people}):
         raise click.UsageError(f"--email names {', '.join(strangers)}, who has no key here")
     people = [replace(one, email=addresses.get(one.name, one.email)) for one in people]
-    text = first_policy([(one, read_key(one.source)) for one in people], policy_path=policy_path)
+    text = first_policy([(one, key) for one in people for key in read_keys(one)], policy_path=policy_path)
     policy = load_policy(text.encode(), path=policy_path)
     try:
         target.parent.mkdir(parents=True, exist_ok=True)

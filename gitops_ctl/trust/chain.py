@@ -45,7 +45,7 @@ __all__ = [
     "judge_range",
 ]
 
-VERIFIER_VERSION = "6"
+VERIFIER_VERSION = "7"
 """Of the rules in this room.  A change that can turn a verdict around raises it: accepted ranges are then judged again."""
 
 DOCUMENT_BYTES = 2**21

@@ -16,6 +16,7 @@ from pysequoia.packet import PacketPile, SignatureType, Tag
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.trust.keys import KeyRing, OpenPgpKey, TrustedKey
+from gitops_ctl.trust.pgppackets import SIGNATURE_TAG, normalize_packet, split_packet
 from gitops_ctl.trust.signature import FUTURE_TOLERANCE, SIGN_AGAIN, SignatureRefused, Signer, dearmor, require_valid_at
 from gitops_ctl.trust.sshkey import MIN_RSA_BITS
 
@@ -26,7 +27,8 @@ _HASHES = (8, 9, 10)
 """SHA-256, SHA-384, SHA-512."""
 _EDDSA_CURVE = bytes.fromhex("2b06010401da470f01")
 _ECDSA_CURVES = tuple(bytes.fromhex(oid) for oid in ("2a8648ce3d030107", "2b81040022", "2b81040023"))
-_SIGNATURE_PACKET = 2
+_SECRET_KEY_TAGS = (5, 7)
+_ARMOR_START = "-----BEGIN PGP "
 _BINARY = 0
 _UNKNOWN_COMPONENT = b"\xce\x11\x7fend of the valid"
 """A sub-key packet of version 127."""
@@ -76,23 +78,28 @@ class _KeyPacket:
         return any(packet.signature_type in kinds for packet in self.signatures)
 
 
-def load_certificate(armored: str, *, fingerprint: str, trusted: TrustedKey) -> OpenPgpKey:
-    """The one certificate in the text.
+def split_certificates(armored: str) -> dict[str, str]:
+    """Return each certificate of a key file, armored, by its fingerprint in lower case.
 
     Raises:
-        CertificateRefused: not exactly one public certificate, of another fingerprint, of version 6, without a valid
-            self-signature, with packets that are not known, or with a key that is too weak or of an algorithm that is not
-            accepted.
+        CertificateRefused: the text is no file of public certificates.
     """
+    return {fingerprint: str(certificate) for fingerprint, certificate in _read_certificates(armored).items()}
+
+
+def load_certificate(armored: str, *, fingerprint: str, trusted: TrustedKey) -> OpenPgpKey:
+    """Load the certificate with this fingerprint; others in the text are not trusted.
+
+    Raises:
+        CertificateRefused: the text holds no such public certificate, or it is of version 6, has no valid self-signature, has
+            packets that are not known, or has a key that is too weak or of an algorithm that is not accepted.
+    """
+    certificates = _read_certificates(armored)
+    if fingerprint.lower() not in certificates:
+        which = "its fingerprint is" if len(certificates) == 1 else "its certificates have the fingerprints"
+        raise CertificateRefused(f"{which} {', '.join(certificates).upper()}")
     try:
-        certificates = pysequoia.Cert.split_bytes(armored.encode())
-        packets = list(PacketPile.from_bytes(armored.encode()))
-    except Exception as error:
-        raise CertificateRefused("it is no armored OpenPGP certificate") from error
-    if len(certificates) != 1:
-        raise CertificateRefused(f"it holds {len(certificates)} certificates, not one")
-    try:
-        return _loaded(certificates[0], packets, fingerprint=fingerprint, trusted=trusted)
+        return _loaded(certificates[fingerprint.lower()], trusted=trusted)
     except CertificateRefused:
         raise
     except Exception as error:
@@ -100,11 +107,27 @@ def load_certificate(armored: str, *, fingerprint: str, trusted: TrustedKey) -> 
         raise CertificateRefused("it has no valid self-signature, or holds packets that are not known") from error
 
 
-def _loaded(certificate: Any, packets: Sequence[Any], *, fingerprint: str, trusted: TrustedKey) -> OpenPgpKey:
-    if any(packet.tag in (Tag.SecretKey, Tag.SecretSubkey) for packet in packets):
+def _read_certificates(armored: str) -> dict[str, Any]:
+    """Parse every armor block.  Copies of one certificate are merged, so that a revocation in any of them counts."""
+    certificates: dict[str, Any] = {}
+    try:
+        # PacketPile stops at the end of the first block.
+        blocks = [_ARMOR_START + rest for rest in armored.split(_ARMOR_START)[1:]]
+        packets = [bytes(packet) for block in blocks for packet in PacketPile.from_bytes(block.encode())]
+        has_secret = any(split_packet(packet)[0] in _SECRET_KEY_TAGS for packet in packets)
+        for certificate in pysequoia.Cert.split_bytes(b"".join(map(normalize_packet, packets))):
+            name = certificate.fingerprint.lower()
+            certificates[name] = certificates[name].merge(certificate) if name in certificates else certificate
+    except Exception as error:
+        raise CertificateRefused("it is no armored OpenPGP certificate") from error
+    if has_secret:
         raise CertificateRefused("it holds a secret key; export the public certificate")
-    if certificate.fingerprint.lower() != fingerprint.lower():
-        raise CertificateRefused(f"its fingerprint is {certificate.fingerprint.upper()}")
+    if not certificates:
+        raise CertificateRefused("it is no armored OpenPGP certificate")
+    return certificates
+
+
+def _loaded(certificate: Any, *, trusted: TrustedKey) -> OpenPgpKey:
     understood = _understood(certificate)
     keys = _key_packets(understood)
     signing = [keys[0], *(key for key in keys[1:] if key.may_sign)]
@@ -197,7 +220,7 @@ class OpenPgpVerifier:
         data = dearmor(signature, kind="PGP SIGNATURE")
         _require_one_acceptable_packet(data)
         try:
-            parsed = pysequoia.Sig.from_bytes(data)
+            parsed = pysequoia.Sig.from_bytes(normalize_packet(data))
         except Exception as error:
             raise SignatureRefused("the OpenPGP signature cannot be read") from error
         issuer = _issuer_of(parsed)
@@ -216,8 +239,8 @@ class OpenPgpVerifier:
 
 def _require_one_acceptable_packet(data: bytes) -> None:
     """Walk the packet headers ourselves: one signature of version 4, by an accepted algorithm and digest."""
-    tag, body, rest = _next_packet(data)
-    if tag != _SIGNATURE_PACKET:
+    tag, body, rest = split_packet(data)
+    if tag != SIGNATURE_TAG:
         raise SignatureRefused("the OpenPGP block holds no signature")
     if rest:
         raise SignatureRefused(
@@ -243,31 +266,6 @@ def _require_one_acceptable_packet(data: bytes) -> None:
         )
     if kind != _BINARY:
         raise SignatureRefused(f"an OpenPGP signature of type {kind} is no signature over a document")
-
-
-def _next_packet(data: bytes) -> tuple[int, bytes, bytes]:
-    """Tag, body and what follows; lengths in pieces or without end are refused."""
-    if len(data) < 2 or not data[0] & 0x80:
-        raise SignatureRefused("the OpenPGP block is no packet")
-    if data[0] & 0x40:
-        tag, first = data[0] & 0x3F, data[1]
-        if first < 192:
-            start, length = 2, first
-        elif first < 224:
-            start, length = 3, ((first - 192) << 8) + int.from_bytes(data[2:3], "big") + 192
-        elif first == 255:
-            start, length = 6, int.from_bytes(data[2:6], "big")
-        else:
-            raise SignatureRefused("the OpenPGP packet comes in pieces")
-    else:
-        tag, form = (data[0] >> 2) & 0x0F, data[0] & 0x03
-        if form == 3:
-            raise SignatureRefused("the OpenPGP packet has no length")
-        size = 1 << form
-        start, length = 1 + size, int.from_bytes(data[1 : 1 + size], "big")
-    if start + length > len(data):
-        raise SignatureRefused("the OpenPGP packet ends too early")
-    return tag, data[start : start + length], data[start + length :]
 
 
 def _require_time(parsed: Any, *, now: datetime, seen: str) -> None:
@@ -345,18 +343,3 @@ def _require_alive(key: OpenPgpKey, *, used: str, at: datetime) -> None:
                 key_seen=seen,
                 hint=SIGN_AGAIN,
             )
-
-
-def fingerprint_in(armored: str) -> str:
-    """Fingerprint of the one certificate in the text, 40 lower-case hex digits.
-
-    Raises:
-        CertificateRefused: not exactly one certificate.
-    """
-    try:
-        found = pysequoia.Cert.split_bytes(armored.encode())
-    except Exception as error:
-        raise CertificateRefused("it is no armored OpenPGP certificate") from error
-    if len(found) != 1:
-        raise CertificateRefused(f"it holds {len(found)} certificates, not one")
-    return str(found[0].fingerprint).lower()

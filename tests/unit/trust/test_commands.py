@@ -304,3 +304,15 @@ def test_a_first_policy_from_init_lets_its_author_go_on(tmp_path: Path, team: Te
     repo.commit(signer=team["ann"])
     repo.commit({A: config_map("a")}, signer=team["ann"])
     assert run(["verify", "-C", str(repo.path)]) == 0
+
+
+def test_init_lists_each_usable_certificate_of_a_key_file(tmp_path: Path, gpg_home: GpgHome, capsys) -> None:
+    weak = GpgKey.generate(gpg_home, kind="rsa2048", name="file-weak")
+    usable = [GpgKey.generate(gpg_home, name=name) for name in ("file-laptop", "file-desktop")]
+    (tmp_path / "keys.asc").write_text("".join(key.public for key in (weak, *usable)))
+    repo = RepoBuilder(tmp_path / "repo")
+    assert run(["trust", "init", "--key", f"ann={tmp_path / 'keys.asc'}", "-C", str(repo.path)]) == 0
+    warnings = capsys.readouterr().err
+    assert all(key.fingerprint in warnings for key in (weak, *usable))
+    policy = load_policy((repo.path / POLICY_PATH).read_bytes())
+    assert set(policy.fingerprints["ann"]) == {key.fingerprint for key in usable}

@@ -234,8 +234,7 @@ def packets_of(key: GpgKey) -> list[object]:
 
 def ring_with(key: GpgKey, packets: list[object]) -> KeyRing:
     """With a certificate that somebody has put together by hand."""
-    body = base64.encodebytes(b"".join(map(bytes, packets))).decode()
-    text = f"-----BEGIN PGP PUBLIC KEY BLOCK-----\n\n{body}-----END PGP PUBLIC KEY BLOCK-----\n"
+    text = armor(b"".join(map(bytes, packets)))
     return ring_of(person("ann", {"openpgp": {"fingerprint": key.fingerprint, "certificate": text}}))
 
 
@@ -283,3 +282,88 @@ def test_a_certificate_as_people_have_it_verifies(gpg_home: GpgHome) -> None:
     gpg_home.run("--local-user", friend.fingerprint, "--quick-sign-key", key.fingerprint)
     found = signer(PAYLOAD, key.sign(PAYLOAD), ring_of(person("ann", certificate(key))), at=now())
     assert found.fingerprints == (key.fingerprint.lower(), key.signing_key.lower())
+
+
+def armor(data: bytes, kind: str = "PUBLIC KEY BLOCK") -> str:
+    return f"-----BEGIN PGP {kind}-----\n\n{base64.encodebytes(data).decode()}-----END PGP {kind}-----\n"
+
+
+def pad_mpis(packet: object, *, zero_bytes: int = 0) -> bytes:
+    """State the length of each number in whole bytes, as the signatures of github.com do, optionally after leading zeros."""
+    body = bytes(packet.body)
+    offset, tag = 6, 6  # an RSA public key
+    if packet.tag == Tag.Signature:
+        hashed_end = 6 + int.from_bytes(body[4:6])
+        offset, tag = hashed_end + 2 + int.from_bytes(body[hashed_end : hashed_end + 2]) + 2, 2
+    padded = body[:offset]
+    while offset < len(body):
+        size = (int.from_bytes(body[offset : offset + 2]) + 7) // 8
+        padded += (8 * (size + zero_bytes)).to_bytes(2) + bytes(zero_bytes) + body[offset + 2 : offset + 2 + size]
+        offset += 2 + size
+    return bytes([0xC0 | tag, 0xFF]) + len(padded).to_bytes(4) + padded
+
+
+def test_an_rsa_signature_with_its_length_in_whole_bytes_verifies(rsa: GpgKey) -> None:
+    # About every second signature has a leading zero bit.
+    for attempt in range(64):
+        payload = PAYLOAD + bytes([attempt])
+        (packet,) = PacketPile.from_bytes(rsa.sign(payload))
+        padded = pad_mpis(packet)
+        if not padded.endswith(bytes(packet.body)):
+            break
+    signature, ring = armor(padded, "SIGNATURE").encode(), ring_of(person("ann", certificate(rsa)))
+    assert not padded.endswith(bytes(packet.body))
+    assert verdict_on(payload, signature, ring, at=now()) == "Accepted"
+    assert verdict_on(PAYLOAD, signature, ring, at=now()) == "BadSignature"
+
+
+@pytest.mark.parametrize("kind", ["ed25519", "rsa3072", "nistp256", "nistp521"])
+def test_padded_numbers_are_read_in_signatures_and_self_signatures(gpg_home: GpgHome, kind: str) -> None:
+    key = GpgKey.generate(gpg_home, kind=kind, name=f"padded-{kind}")
+    primary, user_id, self_signature = packets_of(key)
+    (packet,) = PacketPile.from_bytes(key.sign(PAYLOAD, digest="SHA512"))
+    signature = armor(pad_mpis(packet, zero_bytes=1), "SIGNATURE").encode()
+    ring = ring_with(key, [primary, user_id, pad_mpis(self_signature, zero_bytes=1)])
+    assert verdict_on(PAYLOAD, signature, ring, at=now()) == "Accepted"
+
+
+def test_padded_numbers_of_a_key_change_neither_its_fingerprint_nor_its_strength(
+    gpg_home: GpgHome, rsa: GpgKey
+) -> None:
+    primary, *rest = packets_of(rsa)
+    assert verdict_on(PAYLOAD, rsa.sign(PAYLOAD), ring_with(rsa, [pad_mpis(primary), *rest]), at=now()) == "Accepted"
+    weak = GpgKey.generate(gpg_home, kind="rsa2048", name="padded-weak")
+    primary, *rest = packets_of(weak)
+    with pytest.raises(GitopsError, match="2048 bits"):
+        ring_with(weak, [pad_mpis(primary, zero_bytes=128), *rest])
+
+
+def test_a_revocation_with_padded_numbers_counts(gpg_home: GpgHome) -> None:
+    key = GpgKey.generate(gpg_home, name="padded-revocation")
+    signature = key.sign(PAYLOAD)
+    key.revoke()
+    packets = [
+        pad_mpis(packet, zero_bytes=1) if packet.signature_type == SignatureType.KeyRevocation else packet
+        for packet in packets_of(key)
+    ]
+    assert verdict_on(PAYLOAD, signature, ring_with(key, packets), at=now()) == "RevokedSigner"
+
+
+@pytest.mark.parametrize("blocks", [1, 2])
+def test_only_the_named_certificate_of_a_key_file_is_trusted(gpg_home: GpgHome, key: GpgKey, blocks: int) -> None:
+    """GitHub's web-flow.gpg is one block: an expired RSA key of 2048 bits, then the current key."""
+    old = GpgKey.generate(gpg_home, kind="rsa2048", name=f"former-{blocks}")
+    joined = armor(b"".join(map(bytes, [*packets_of(old), *packets_of(key)])))
+    text = joined if blocks == 1 else old.public + key.public
+    ring = ring_of(person("ann", {"openpgp": {"fingerprint": key.fingerprint, "certificate": text}}))
+    assert verdict_on(PAYLOAD, key.sign(PAYLOAD), ring, at=now()) == "Accepted"
+    assert verdict_on(PAYLOAD, old.sign(PAYLOAD), ring, at=now()) == "UnknownSigner"
+
+
+def test_a_revocation_in_any_copy_of_a_certificate_counts(gpg_home: GpgHome) -> None:
+    key = GpgKey.generate(gpg_home, name="exported-twice")
+    signature, before = key.sign(PAYLOAD), key.public
+    key.revoke()
+    for text in (before + key.public, key.public + before):
+        ring = ring_of(person("ann", {"openpgp": {"fingerprint": key.fingerprint, "certificate": text}}))
+        assert verdict_on(PAYLOAD, signature, ring, at=now()) == "RevokedSigner"
