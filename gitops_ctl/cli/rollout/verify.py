@@ -14,13 +14,22 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.fleet.identity import activation_child_name
-from gitops_ctl.fleet.names import CAMPAIGN_UID, DEVICE_KIND, GROUP, LEAF_KIND, OPERATIONS_GROUP, ROLLOUT_KIND
+from gitops_ctl.fleet.names import (
+    CAMPAIGN_UID,
+    DEVICE_KIND,
+    GROUP,
+    LEAF_KIND,
+    LEDGER_KEY,
+    OPERATIONS_GROUP,
+    ROLLOUT_KIND,
+)
 from gitops_ctl.rollout.verify.hashes import Finding, State, hash_input_of, subject_of, verified
 from gitops_ctl.rollout.verify.together import verified_together
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.transport import KubeClient
 
+EXIT_UNKNOWN = 1
 EXIT_DIFFERS = 2
 _COLUMNS = ("VERDICT", "MEMBER", "OBJECT", "VALUE", "DETAIL")
 _SHOWN = len("sha256:") + 12
@@ -60,18 +69,21 @@ def plan(
         _require_name(name, namespace)
     trees = [tree for path in files for tree in objects_in(path)]
     others: list[JsonObject] = []
+    unread: list[Finding] = []
     if named:
-        asked, others = run_async(_asked(Target(kubeconfig, context, namespace), named))
+        asked, others = run_async(_asked(Target(kubeconfig, context, namespace), named, unread=unread))
         trees += asked
     alone = (found for tree in trees for found in verified(tree))
-    findings = (*alone, *verified_together([*trees, *others]))
-    if not findings:
+    findings = (*alone, *verified_together([*trees, *others]), *unread)
+    # A sound ledger without reservations has no finding.
+    if not findings and not any(text_at(tree, "data", LEDGER_KEY) for tree in trees):
         message = f"{', '.join(what)}: no object that publishes a hash"
-        raise Refused(message, code=ErrorCode.USAGE, hint="give a rollout, policy, Node, CiscoDevice or leaf")
+        raise Refused(message, code=ErrorCode.USAGE, hint="give a rollout, policy, ledger, Node, CiscoDevice or leaf")
     write_result(_result(findings, trees if show_input else (), form=output), form=output)
     if output in (Format.TABLE, Format.WIDE):
         say(_summary(findings))
-    return EXIT_DIFFERS if any(one.state is State.DIFFERS for one in findings) else 0
+    states = {one.state for one in findings}
+    return EXIT_DIFFERS if State.DIFFERS in states else EXIT_UNKNOWN if State.UNKNOWN in states else 0
 
 
 def _require_name(name: str, namespace: str) -> None:
@@ -115,8 +127,13 @@ def _summary(findings: Iterable[Finding]) -> str:
     return f"{told}; {unknown} cannot be recomputed." if unknown else f"{told}."
 
 
-async def _asked(target: Target, rollouts: Iterable[str]) -> tuple[list[JsonObject], list[JsonObject]]:
-    """The rollouts with what belongs to their plans (policy, Nodes, devices, leaves), and the devices outside of them."""
+async def _asked(
+    target: Target, rollouts: Iterable[str], *, unread: list[Finding]
+) -> tuple[list[JsonObject], list[JsonObject]]:
+    """The rollouts with what belongs to their plans (policy, Nodes, devices, leaves), and the devices outside of them.
+
+    `unread` takes a finding for each thing that this user may not read.
+    """
     async with connected(target) as client:
         found: list[JsonObject] = []
         others: list[JsonObject] = []
@@ -124,12 +141,14 @@ async def _asked(target: Target, rollouts: Iterable[str]) -> tuple[list[JsonObje
             rollout = await client.find(_PATHS[ROLLOUT_KIND].format(target.namespace, name))
             if rollout is None:
                 raise NotFound(f"there is no rollout {target.namespace}/{name}", hint="see `kubectl get xerollout -A`")
-            found += [{**rollout, "kind": ROLLOUT_KIND}, *await _belonging(client, rollout, target.namespace)]
-            others += await _outside(client, rollout)
+            found += [{**rollout, "kind": ROLLOUT_KIND}, *await _belonging(client, rollout, target.namespace, unread)]
+            others += await _outside(client, rollout, unread)
         return found, others
 
 
-async def _belonging(client: "KubeClient", rollout: JsonObject, namespace: str) -> list[JsonObject]:
+async def _belonging(
+    client: "KubeClient", rollout: JsonObject, namespace: str, unread: list[Finding]
+) -> list[JsonObject]:
     frozen = object_at(rollout, "status", "frozenPlan")
     policy = object_at(frozen, "policy")
     wanted = [("ConfigMap", text_at(policy, "namespace"), text_at(policy, "name"))] if policy else []
@@ -140,25 +159,25 @@ async def _belonging(client: "KubeClient", rollout: JsonObject, namespace: str) 
             (LEAF_KIND, namespace, text_at(target, "childName")),
             (LEAF_KIND, namespace, activation_child_name(text_at(target, "childName"))),
         ]
-    trees = await asyncio.gather(*(_one(client, *place) for place in wanted))
+    trees = await asyncio.gather(*(_one(client, *place, unread=unread) for place in wanted))
     uid = text_at(rollout, "metadata", "uid")
     return [tree for tree in trees if tree is not None and _is_ours(tree, uid)]
 
 
-async def _outside(client: "KubeClient", rollout: JsonObject) -> list[JsonObject]:
+async def _outside(client: "KubeClient", rollout: JsonObject, unread: list[Finding]) -> list[JsonObject]:
     """The devices that the memberships in risk groups are about, besides the targets."""
     frozen = object_at(rollout, "status", "frozenPlan")
     targets = {text_at(target, "deviceUID") for target in objects_at(frozen, "targets")}
-    fleet = await _fleet(client) if text_at(frozen, "riskGroupMembershipHash") else ()
+    fleet = await _fleet(client, unread) if text_at(frozen, "riskGroupMembershipHash") else ()
     return [tree for tree in fleet if text_at(tree, "metadata", "uid") not in targets]
 
 
-async def _fleet(client: "KubeClient") -> tuple[JsonObject, ...]:
+async def _fleet(client: "KubeClient", unread: list[Finding]) -> tuple[JsonObject, ...]:
     """All devices of the cluster, which the memberships are about; none where this user may not list them."""
     try:
         page = await client.list_all(f"/apis/{GROUP}/v1alpha1/ciscodevices")
     except Forbidden as error:
-        say(f"memberships are left out: {error.message}", err=True)
+        unread.append(Finding(DEVICE_KIND, "memberships", State.UNKNOWN, detail=error.message))
         return ()
     return tuple({**tree, "kind": DEVICE_KIND} for tree in page.items)
 
@@ -170,11 +189,14 @@ def _is_ours(tree: JsonObject, uid: str) -> bool:
     )
 
 
-async def _one(client: "KubeClient", kind: str, namespace: str, name: str) -> JsonObject | None:
+async def _one(
+    client: "KubeClient", kind: str, namespace: str, name: str, *, unread: list[Finding]
+) -> JsonObject | None:
     """One object; None where it is not there, or this user may not read it."""
     try:
         tree = await client.find(_PATHS[kind].format(namespace, name))
     except Forbidden as error:
-        say(f"{kind} {namespace}/{name} is left out: {error.message}", err=True)
+        subject = "/".join(filter(None, (kind, namespace, name)))
+        unread.append(Finding(subject, "object", State.UNKNOWN, detail=error.message))
         return None
     return None if tree is None else {**tree, "kind": kind}

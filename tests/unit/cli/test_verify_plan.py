@@ -7,6 +7,8 @@ import pytest
 import yaml
 
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.rollout.plan.freeze import freeze
 from tests.support.rollout_cluster import rollout_server, stored, talking_to
 from tests.support.rollout_planning import NOW, SITE, changed, fleet, given, node, policy_map, policy_record, rollout
@@ -126,3 +128,31 @@ def test_a_device_that_changed_since_the_plan_was_frozen_is_named(cluster, capsy
 def test_a_rollout_that_is_not_there_is_an_error(cluster, capsys):
     assert run(["verify", "plan", "autumn", "-n", "prod"]) == 1
     assert "there is no rollout prod/autumn" in capsys.readouterr().err
+
+
+def test_what_cannot_be_recomputed_exits_with_1_unless_something_differs():
+    sound, unfrozen = written("plan.json", published("plan-hash")), written("new.json", rollout())
+    edited = written("edited.json", changed(published("plan-hash"), "spec", "plan", "pauseAfterCanary", to=True))
+    assert run(["verify", "plan", sound, unfrozen]) == 1
+    assert run(["verify", "plan", edited, unfrozen]) == 2
+
+
+@pytest.mark.parametrize(("uid", "code"), [("ledger-uid", 0), ("of-another-ledger", 1)])
+def test_an_empty_ledger_is_verified(uid, code):
+    data = {"ledger.json": json.dumps({"version": "v1", "uid": uid, "reservations": {}})}
+    ledger = {"kind": "ConfigMap", "metadata": {"name": "ledger", "uid": "ledger-uid"}, "data": data}
+    assert run(["verify", "plan", written("ledger.json", ledger)]) == code
+
+
+def test_an_object_that_may_not_be_read_exits_with_1(cluster, monkeypatch, capsys):
+    find = KubeClient.find
+
+    async def find_but_nodes(client, path):
+        if "/nodes/" in path:
+            raise Forbidden("nodes is forbidden")
+        return await find(client, path)
+
+    monkeypatch.setattr(KubeClient, "find", find_but_nodes)
+    assert run(["verify", "plan", "spring", "-n", "prod", "-o", "json"]) == 1
+    findings = json.loads(capsys.readouterr().out)["findings"]
+    assert {one["object"].split("/")[0] for one in findings if one["verdict"] == "Unknown"} == {"Node"}
