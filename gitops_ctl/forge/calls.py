@@ -23,6 +23,7 @@ from gitops_ctl.forge.errors import (
     ForbiddenOrMissing,
     RepositoryUnavailable,
     TokenRejected,
+    Unavailable,
 )
 
 Item = TypeVar("Item")
@@ -116,12 +117,15 @@ class Calls:
         return await self._exchange(method, self._address(path), body=body)
 
     async def pages(
-        self, path: str, *, right: str, query: Mapping[str, str], next_page: NextPage
+        self, path: str, *, right: str, query: Mapping[str, str], next_page: NextPage, complete: bool = False
     ) -> AsyncIterator[JsonObject]:
         """The objects of a list, page by page; at most 100 pages.
 
         A page whose answer is too long is asked for in smaller ones; an object that is too long by itself is left out, since
         whoever may write one must not hide the others.
+
+        Raises:
+            Unavailable: the list has more pages and the caller needs it `complete`.
         """
         address = self._address(path, query)
         for number in range(1, MOST_PAGES + 1):
@@ -138,6 +142,9 @@ class Calls:
             if not following or not reply.objects:
                 return
             address = self._within(following, reply)
+        if complete:
+            message = f"GET {path}: the list has more than {MOST_PAGES} pages and cannot be read to its end"
+            raise Unavailable(message, code=ErrorCode.FORGE_UNAVAILABLE, hint="open a new pull request for the change")
 
     async def _in_parts(self, address: str, *, number: int, right: str) -> AsyncIterator[JsonObject]:
         """The objects of one page, which is too long as a whole."""

@@ -1,5 +1,6 @@
 """One comment of ours per marker, and other texts that we write into a forge (forges.md, sections 2 and 11.3)."""
 
+import re
 from collections.abc import Iterable
 from typing import Final
 
@@ -20,7 +21,12 @@ _STATUS_CHARACTERS: Final = 140
 
 def with_marker(text: str, marker: str) -> str:
     """The comment as it is stored."""
-    return text if marker in text else f"{text.rstrip()}\n\n{marker}"
+    return escape_quick_actions(text if marker in text else f"{text.rstrip()}\n\n{marker}")
+
+
+def escape_quick_actions(text: str) -> str:
+    """Indent lines that start with a slash: GitLab runs them as commands, such as `/merge`, with the rights of our token."""
+    return re.sub(r"(?m)^/", " /", text)
 
 
 def own_comment(comments: Iterable[Comment], *, own: str, marker: str) -> Comment | None:

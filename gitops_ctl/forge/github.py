@@ -5,8 +5,10 @@ in its text; labels cannot be given at creation; `mergeable` is computed when it
 two calls that create something lies a second at least.
 """
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
 from typing import Final, NoReturn
 
 from gitops_ctl.core.errors import Conflict, Forbidden, Refused
@@ -46,6 +48,7 @@ from gitops_ctl.forge.neutral import (
 )
 
 GAP_S: Final = 1.0
+"""Between two writes, as GitHub's "Best practices for using the REST API" asks."""
 
 _READ: Final = "metadata: read and contents: read"
 _PULLS: Final = "pull requests: write"
@@ -53,6 +56,7 @@ _ISSUES: Final = "issues: write"
 _STATUSES: Final = "commit statuses: write"
 _PAGE: Final = "100"
 _APP: Final = "[bot]"
+_FORCE_PUSHED: Final = "head_ref_force_pushed"
 
 _REVIEW_STATES: Final[dict[str, ReviewState]] = {
     "APPROVED": "approved",
@@ -175,9 +179,18 @@ class GithubAdapter:
     async def reviews(self, pr: PullRequest) -> tuple[Review, ...]:
         found = [
             _review(tree, head=pr.head.sha)
-            async for tree in self._pages(f"/pulls/{pr.number}/reviews")
+            async for tree in self._pages(f"/pulls/{pr.number}/reviews", complete=True)
             if text_at(tree, "state") in _REVIEW_STATES
         ]
+        # After a push that keeps the patch, GitHub rewrites `commit_id` of earlier approvals to the new head.
+        if any(review.state == "approved" and not review.stale for review in found):
+            forced_at, committed_at = await self._read_force_pushes(pr), await self._read_commit_time(pr.head.sha)
+            found = [
+                replace(review, stale=True)
+                if review.at < committed_at or any(review.at <= at for at in forced_at)
+                else review
+                for review in found
+            ]
         return tuple(sorted(found, key=lambda each: each.at))
 
     async def pr_of_merge(self, sha: str) -> PullRequest | None:
@@ -227,13 +240,27 @@ class GithubAdapter:
                 return next(apps, None)
         return own_comment(comments, own=self._login, marker=marker)
 
-    def _pages(self, path: str, **query: str) -> AsyncIterator[JsonObject]:
+    async def _read_force_pushes(self, pr: PullRequest) -> list[datetime]:
+        """Return when the head was force-pushed, by GitHub's clock."""
+        events = self._pages(f"/issues/{pr.number}/events", complete=True)
+        return [moment(tree, "created_at") async for tree in events if text_at(tree, "event") == _FORCE_PUSHED]
+
+    async def _read_commit_time(self, sha: str) -> datetime:
+        """Return the committer date.  A push without force, such as "Update branch", has no event that would date it."""
+        # The reply carries the patch of each file of its page.
+        reply = await self._calls.get(f"{self._root}/commits/{segment(sha)}", right=_READ, query={"per_page": "1"})
+        return moment(reply.object, "commit", "committer", "date")
+
+    def _pages(
+        self, path: str, query: Mapping[str, str] | None = None, *, complete: bool = False
+    ) -> AsyncIterator[JsonObject]:
+        asked = {"per_page": _PAGE, **(query or {})}
         return self._calls.pages(
-            f"{self._root}{path}", right=_READ, query={"per_page": _PAGE, **query}, next_page=next_link
+            f"{self._root}{path}", right=_READ, query=asked, next_page=next_link, complete=complete
         )
 
     async def _listed(self, **query: str) -> AsyncIterator[PullRequest]:
-        async for tree in self._pages("/pulls", **query):
+        async for tree in self._pages("/pulls", query):
             yield _pull(tree)
 
     async def _patched(self, pr: PullRequest, wanted: JsonObject) -> PullRequest:

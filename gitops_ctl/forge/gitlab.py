@@ -1,11 +1,12 @@
 """GitLab, REST v4 (forges.md, sections 5 and 11.2).
 
-What differs from what one expects: an approval names no commit, so it counts only where the project takes approvals away at each push; the
-list of merge requests of a commit can miss one; `locked` is open while merging; a merge may land as a squash or a rebase; a status that is
-set again to the same state is a 400.
+What differs from what one expects: an approval names no commit, so its time is compared with that of the last push; the
+list of merge requests of a commit can miss one; `locked` is open while merging; a merge may land as a squash or a rebase; a pending status that
+is set again is a 400.
 """
 
 from collections.abc import AsyncIterator
+from datetime import datetime
 from typing import Final, NoReturn
 from urllib.parse import urlencode
 
@@ -21,7 +22,7 @@ from gitops_ctl.forge.conversation import (
     status_text,
     with_marker,
 )
-from gitops_ctl.forge.errors import AlreadyExists, BaseMissing, ForbiddenOrMissing, Gone, RepositoryUnavailable
+from gitops_ctl.forge.errors import AlreadyExists, BaseMissing, Gone, RepositoryUnavailable
 from gitops_ctl.forge.neutral import (
     Base,
     Branch,
@@ -43,6 +44,7 @@ _LOOKED_BACK: Final = 200
 """Merged ones that are looked at when the list of a commit misses the one that made it."""
 
 _USER: Final = "username"
+_APPROVAL_NOTE: Final = "approved this merge request"
 _STATES: Final[dict[str, PullState]] = {"opened": "open", "locked": "open", "closed": "closed", "merged": "merged"}
 _STATUS: Final[dict[StatusState, str]] = {
     "pending": "pending",
@@ -51,8 +53,18 @@ _STATUS: Final[dict[StatusState, str]] = {
     "error": "failed",
 }
 _UNKNOWN_YET: Final = ("checking", "unchecked", "preparing", "approvals_syncing", "")
+# Values of `detailed_merge_status`: app/graphql/types/merge_requests/detailed_merge_status_enum.rb, and two older names.
 _MERGE_WORDS: Final = {
     "blocked_status": "blocked by another merge request",
+    "merge_request_blocked": "blocked by another merge request",
+    "code_owners_approval": "a code owner has to approve",
+    "commits_status": "the source branch is missing or has no commits",
+    "jira_association_missing": "title or description has to name a Jira issue",
+    "locked_lfs_files": "it changes locked files",
+    "locked_paths": "it changes locked files",
+    "merge_time": "it may not be merged before a set time",
+    "security_policy_violations": "blocked by a policy of the project",
+    "title_regex": "the title does not match the pattern of the project",
     "ci_must_pass": "the pipeline has to succeed",
     "ci_still_running": "the pipeline is still running",
     "conflict": "conflicts",
@@ -195,24 +207,19 @@ class GitlabAdapter:
         return await self._put(pr, {"state_event": "reopen"})
 
     async def reviews(self, pr: PullRequest) -> tuple[Review, ...]:
-        bound = await self._approvals_bind()
-        tree = (await self._calls.get(f"{self._own(pr)}/approvals", right=_READ)).object
-        # An approval belongs to the head that the request had when the approvals were read: it must be the one that was asked about.
-        head = (await self.get(pr.number)).head.sha
-        if head != pr.head.sha:
-            message = f"merge request {pr.number}: the head moved while its approvals were read"
-            raise Unavailable(message, code=ErrorCode.FORGE_UNAVAILABLE)
-        given_at = moment(tree, "updated_at")
-        found = [
-            Review(
-                user=account_at(given, "user", login=_USER),
-                state="approved",
-                commit=head if bound else "",
-                at=moment_or_none(given, "approved_at") or given_at,
-                stale=not bound,
-            )
-            for given in objects_at(tree, "approved_by")
-        ]
+        """An approval names no commit and survives pushes, so it counts only when it is newer than the push of the head."""
+        given = objects_at((await self._calls.get(f"{self._own(pr)}/approvals", right=_READ)).object, "approved_by")
+        if not given:
+            return ()
+        noted_at = {} if all("approved_at" in each for each in given) else await self._read_approval_notes(pr)
+        pushed_at = await self._read_push_time(pr)
+        found = []
+        for each in given:
+            user = account_at(each, "user", login=_USER)
+            at = moment_or_none(each, "approved_at") or noted_at.get(user.id)
+            is_current = at is not None and at > pushed_at
+            commit = pr.head.sha if is_current else ""
+            found.append(Review(user, "approved", commit, at or pr.created, stale=not is_current))
         return tuple(sorted(found, key=lambda each: each.at))
 
     async def pr_of_merge(self, sha: str) -> PullRequest | None:
@@ -269,13 +276,31 @@ class GitlabAdapter:
             self._login = text_at((await self._calls.get("/user", right="the scope read_user")).object, _USER)
         return self._login
 
-    async def _approvals_bind(self) -> bool:
-        """Whether each push takes the approvals away; a project that does not let us read that is taken as one that does not."""
-        try:
-            reply = await self._calls.find(f"{self._root}/approvals", right=_READ)
-        except ForbiddenOrMissing:
-            return False
-        return reply is not None and bool_at(reply.object, "reset_approvals_on_push")
+    async def _read_push_time(self, pr: PullRequest) -> datetime:
+        """Return since when the merge request has had its head, by GitLab's clock.
+
+        Raises:
+            Unavailable: the newest diff version is of another head.
+        """
+        pushed_at = None
+        # Newest first.  GitLab also makes versions of an unchanged head, for example when a merge request is reopened.
+        async for version in self._pages(f"{self._own(pr)}/versions"):
+            if text_at(version, "head_commit_sha") != pr.head.sha:
+                break
+            pushed_at = moment_or_none(version, "created_at")
+        if pushed_at is None:
+            message = f"merge request {pr.number}: the head moved while its approvals were read"
+            raise Unavailable(message, code=ErrorCode.FORGE_UNAVAILABLE)
+        return pushed_at
+
+    async def _read_approval_notes(self, pr: PullRequest) -> dict[int, datetime]:
+        """Return the time of each account's last approval, for releases whose approvals carry no time."""
+        notes = self._pages(f"{self._own(pr)}/notes", sort="asc", order_by="created_at")
+        return {
+            int_at(note, "author", "id"): moment(note, "created_at")
+            async for note in notes
+            if bool_at(note, "system") and text_at(note, "body") == _APPROVAL_NOTE
+        }
 
     async def _approvals_missing(self, pr: PullRequest) -> str:
         tree = (await self._calls.get(f"{self._own(pr)}/approvals", right=_READ)).object

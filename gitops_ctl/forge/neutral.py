@@ -108,7 +108,7 @@ class Review:
 
     Attributes:
         commit: the head that was reviewed; empty when the forge does not bind a review to a head: then it counts nowhere.
-        stale: the forge says that the head moved on, or the commit is not the present head.
+        stale: it was not given for the present head, whichever commit the forge shows it on.
         official: the forge itself would count it; None when it does not say.
     """
 

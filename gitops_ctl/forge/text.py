@@ -20,6 +20,7 @@ from gitops_ctl.core.secretnames import is_secret_name
 from gitops_ctl.documents.pointer import steps_of
 from gitops_ctl.documents.splice import Absent, Edit
 from gitops_ctl.forge.content import Edited, FileEdit
+from gitops_ctl.forge.conversation import escape_quick_actions
 
 MAX_BODY: Final = 60_000
 """Characters: forges cut or refuse more."""
@@ -194,7 +195,7 @@ def _instruction(edit: FileEdit) -> str:
 
 def _fenced(text: str) -> list[str]:
     """Lines in a code block that nothing in them can end."""
-    lines = [plain(line) for line in text.strip().splitlines() if line.strip()][:MAX_WHY]
+    lines = [escape_quick_actions(plain(line)) for line in text.strip().splitlines() if line.strip()][:MAX_WHY]
     longest = max((len(run) for line in lines for run in re.findall(r"`+", line)), default=0)
     fence = "`" * max(3, longest + 1)
     return [f"{fence}text", *lines, fence] if lines else []

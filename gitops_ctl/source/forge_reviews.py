@@ -1,6 +1,6 @@
 """Reads the reviews of a forge's merge, once, before the merge is accepted (forges.md, section 11.2; gitops.md, section 4.6).
 
-Three calls: the project, which of its pull requests the merge commit came from, and the reviews of that one.  What is read is evidence,
+It reads the project, which of its pull requests the merge commit came from, and the reviews of that one.  What is read is evidence,
 not a verdict: the trust room decides which of it counts.  Nothing is concluded from a forge that cannot be read.
 """
 
@@ -93,5 +93,6 @@ def _decides(review: ForgeReview) -> bool:
 
 
 def _review(review: ForgeReview) -> Review:
-    approves = review.state == "approved" and not review.stale and not review.dismissed
-    return Review(review.user.login, review.user.id, review.commit, approves, review.at)
+    approved = review.state == "approved" and not review.dismissed
+    stale = approved and review.stale
+    return Review(review.user.login, review.user.id, review.commit, approved and not stale, review.at, stale=stale)

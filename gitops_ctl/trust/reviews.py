@@ -15,6 +15,7 @@ class Review:
         login, account_id: at the forge; the number is what cannot be given to somebody else, 0 when there is none.
         head: commit that was reviewed; empty when the forge does not bind the review to a head.
         approves: False for a dismissed or stale review and for a rejection.
+        stale: an approval that was given before the merged head was pushed.
     """
 
     login: str
@@ -22,6 +23,7 @@ class Review:
     head: str
     approves: bool
     at: datetime
+    stale: bool = False
 
     @property
     def account(self) -> str:
@@ -73,7 +75,7 @@ def uncounted(evidence: ReviewEvidence, *, policy: TrustPolicy, head: str) -> tu
 def _why_not(review: Review, person: Person | None, *, evidence: ReviewEvidence, policy: TrustPolicy, head: str) -> str:
     """Why a review does not count; empty when it does."""
     if not review.approves:
-        return "does not approve, or was dismissed"
+        return "approved before this head was pushed" if review.stale else "does not approve, or was dismissed"
     if not review.head:
         return "the forge does not bind it to a head"
     if not review.head == head == evidence.head:

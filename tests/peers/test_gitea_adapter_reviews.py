@@ -79,6 +79,18 @@ async def test_a_push_makes_an_approval_stale(forge):
     assert approvals(reviews, head=pr.head.sha) == ()
 
 
+async def test_an_approval_stays_with_its_commit_after_a_force_push_of_the_same_patch(forge):
+    pr = await opened(forge)
+    forge.repo.review(pr.number, APPROVER, "APPROVED")
+    forge.repo.git("commit", "--quiet", "--amend", "--message=reworded")
+    head = forge.repo.git("rev-parse", "HEAD").strip()
+    forge.repo.put(HEAD, commit=head, source=forge.repo.checkout)
+    fresh = await forge.adapter.get(pr.number)
+    assert fresh.head.sha == head
+    reviews = await forge.adapter.reviews(fresh)
+    assert [(each.stale, each.commit) for each in reviews] == [(True, pr.head.sha)]
+
+
 async def test_a_protection_that_dismisses_stale_approvals_dismisses_them(forge):
     protect(forge.repo, dismiss_stale_approvals=True)
     pr = await opened(forge)

@@ -1,7 +1,7 @@
 """GitHub's REST interface in memory: one project, changed directly by a test, spoken to in process or over HTTP.
 
 Every reply is filled up and judged by the published description (tests/support/forge_openapi.py), so the double cannot have members that
-GitHub has not.  What it plays beyond shapes is what people found out: see forges.md, sections 4 and 8.
+GitHub has not.  Behaviour beyond shapes names its source in a comment; `docs:` is a path under content/ of github/docs.
 
     github.branches["topic"] = "a" * 40
     github.without_difference.add(("topic", "main"))        # no commits between
@@ -37,6 +37,7 @@ OPERATIONS = (
     "GET /repos/{owner}/{repo}/commits/{commit_sha}/pulls",
     "POST /repos/{owner}/{repo}/statuses/{sha}",
     "GET /repos/{owner}/{repo}/rules/branches/{branch}",
+    "GET /repos/{owner}/{repo}/issues/{issue_number}/events",
 )
 _DAY = "2026-01-01T{:02d}:{:02d}:00Z"
 
@@ -86,6 +87,8 @@ class FakeGithub:
         self.pulls: list[Pull] = []
         self.comments: dict[int, list[Tree]] = {}
         self.reviews: dict[int, list[Tree]] = {}
+        self.events: dict[int, list[Tree]] = {}
+        self.committed_at: dict[str, str] = {}
         self.statuses: dict[str, list[Tree]] = {}
         self.labels: set[str] = set()
         self.verifications: dict[str, Tree] = {}
@@ -204,7 +207,7 @@ class FakeGithub:
         if query.get("state", "open") != "all":
             found = [pull for pull in found if pull.state == query.get("state", "open")]
         head = query.get("head", "")
-        # A head without its owner is ignored, as the real one does.
+        # The description of `head` asks for `user:ref-name`.
         if ":" in head and not self.ignores_head_filter:
             found = [pull for pull in found if f"{pull.owner}:{pull.head}" == head]
         by_update = query.get("sort") == "updated"
@@ -250,6 +253,28 @@ class FakeGithub:
         }
         self.reviews.setdefault(number, []).append(made)
 
+    def push_same_patch(self, number: int, sha: str, *, hour: int, forced: bool = True, committed: int = 0) -> None:
+        """Move the head without changing the diff; `committed` is the hour that the new commit claims.
+
+        Approvals move to the new head and keep their time, comments stay (observed on github.com: max-sixty/tend#884,
+        apache/maka#5068).  That a push without force moves them too is assumed, as the less safe behaviour.
+        """
+        pull = self.pulls[number - 1]
+        for review in self.reviews.get(number, []):
+            if (review["state"], review["commit_id"]) == ("APPROVED", pull.sha):
+                review["commit_id"] = sha
+        pull.sha, self.committed_at[sha] = sha, _DAY.format(committed, 0)
+        if forced:
+            self.event(number, "head_ref_force_pushed", hour=hour)
+
+    def event(self, number: int, name: str, *, hour: int) -> None:
+        """An issue event (docs: rest/using-the-rest-api/issue-event-types.md); a push without force has none."""
+        made = {"id": self._id(), "event": name, "created_at": _DAY.format(hour, 0)}
+        self.events.setdefault(number, []).append(made)
+
+    def _events_of(self, places: Mapping[str, str], *_: Any) -> list[Tree]:
+        return self.events.get(int(places["issue_number"]), [])
+
     def _label(self, places: Mapping[str, str], *_: Any) -> Any:
         return {"name": places["name"]} if places["name"] in self.labels else _missing("Not Found")
 
@@ -289,7 +314,8 @@ class FakeGithub:
         said = self.verifications.get(
             sha, {"verified": False, "reason": "unsigned", "signature": None, "payload": None}
         )
-        return {"sha": sha, "url": f"{self.address}/repos/net/fabric/commits/{sha}", "commit": {"verification": said}}
+        commit = {"verification": said, "committer": {"date": self.committed_at.get(sha, _DAY.format(0, 0))}}
+        return {"sha": sha, "url": f"{self.address}/repos/net/fabric/commits/{sha}", "commit": commit}
 
     def _status(self, places: Mapping[str, str], *_: Any) -> Any:
         latest = {status["context"]: status for status in self.statuses.get(places["ref"], [])}
@@ -335,7 +361,7 @@ class FakeGithub:
             },
             "created_at": _DAY.format(0, 0),
             "updated_at": _DAY.format(pull.updated // 60, pull.updated % 60),
-            # An open one has the sha of a trial merge here.
+            # An open one has the sha of a trial merge here (the description of "Get a pull request").
             "merge_commit_sha": pull.merge_sha or "e" * 40,
             "merged_at": _DAY.format(9, 0) if merged else None,
         }
@@ -384,7 +410,7 @@ _ROUTES = dict(
                 "_new_label",
             ),
             *("_add_labels", "_comments_of", "_new_comment", "_edit_comment", "_commit", "_status", "_pulls_of"),
-            *("_new_status", "_rules_of"),
+            *("_new_status", "_rules_of", "_events_of"),
         ),
         strict=True,
     )

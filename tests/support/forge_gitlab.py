@@ -1,9 +1,11 @@
 """GitLab's REST interface in memory: one project, changed directly by a test, spoken to in process or over HTTP.
 
-GitLab publishes no whole description, so the shapes are those of its documentation, and python-gitlab reads the double as a witness.
+python-gitlab reads the double as a witness.  Paths in comments are those of GitLab's source, gitlab-org/gitlab.  It is the Free tier: the
+project has no approval settings (doc/api/merge_request_approvals.md), and a push keeps approvals.  The paid tiers keep them too when the
+patch id stays the same (doc/user/project/merge_requests/approvals/settings.md).
 
     gitlab.branches["topic"] = "a" * 40
-    gitlab.resets_approvals = False                 # an approval then binds no head
+    gitlab.dates_approvals = False                  # an older release, without `approved_at`
     gitlab.commit_lists_are_complete = False        # the list of a commit's merge requests misses one
 """
 
@@ -39,6 +41,7 @@ class Request:
     draft: bool = False
     labels: list[str] = field(default_factory=list)
     approved_by: list[Tree] = field(default_factory=list)
+    versions: list[Tree] = field(default_factory=list)
     approvals_required: int = 0
     updated: int = 0
 
@@ -56,10 +59,11 @@ class FakeGitlab:
         self.notes: dict[int, list[Tree]] = {}
         self.statuses: dict[str, list[Tree]] = {}
         self.signatures: dict[str, str] = {}
-        self.resets_approvals: bool | None = True
+        self.dates_approvals = True
         self.commit_lists_are_complete = True
         self.most_per_page = 100
         self.failing: dict[str, tuple[int, Any]] = {}
+        self.quick_actions: list[str] = []
         self.calls: list[str] = []
         self.sent: list[tuple[str, Tree]] = []
         self.before: dict[str, Any] = {}
@@ -73,7 +77,24 @@ class FakeGitlab:
             setattr(made, name, value)
         made.updated = self._tick()
         self.requests.append(made)
+        self.push(made, made.sha, hour=0)
         return made
+
+    def push(self, request: Request, sha: str, *, hour: int) -> None:
+        """Each push makes a diff version (lib/api/entities/merge_request_diff.rb)."""
+        request.sha = sha
+        request.versions.append({"id": self._id(), "head_commit_sha": sha, "created_at": _DAY.format(hour, 0)})
+
+    def approve(self, request: Request, login: str, *, hour: int) -> None:
+        """An approval names no commit (lib/api/entities/approvals.rb); a system note records it
+        (app/services/system_notes/merge_requests_service.rb)."""
+        at = _DAY.format(hour, 0)
+        others = [given for given in request.approved_by if given["user"] != account(login)]
+        request.approved_by = [
+            *others,
+            {"user": account(login), **({"approved_at": at} if self.dates_approvals else {})},
+        ]
+        self.note(request.iid, login, "approved this merge request", system=True)["created_at"] = at
 
     async def request(
         self,
@@ -161,6 +182,7 @@ class FakeGitlab:
         return {"name": name, "commit": {"id": self.branches[name]}, "protected": name == "main", "can_push": True}
 
     def _list(self, _: Any, query: Mapping[str, str], __: Any) -> list[Tree]:
+        """Filters, order and their defaults: lib/api/helpers/merge_requests_helpers.rb."""
         found = [
             each
             for each in self.requests
@@ -175,6 +197,7 @@ class FakeGitlab:
         return [self._short(each) for each in found]
 
     def _create(self, _: Any, __: Any, tree: Tree) -> Any:
+        """422 and 409 as in `handle_merge_request_errors!` (lib/api/helpers/merge_requests_helpers.rb)."""
         source, target = tree["source_branch"], tree["target_branch"]
         if source not in self.branches or target not in self.branches:
             return 422, {"message": {"base": ["Source or target branch does not exist"]}}
@@ -221,7 +244,12 @@ class FakeGitlab:
         return made
 
     def _new_note(self, places: Mapping[str, str], _: Any, tree: Tree) -> Any:
-        return 201, self.note(int(places["iid"]), self.user, tree["body"])
+        return 201, self.note(int(places["iid"]), self.user, self._run_quick_actions(tree["body"]))
+
+    def _run_quick_actions(self, text: str) -> str:
+        """A line that starts with a slash is a command, run with the token's rights (lib/gitlab/quick_actions/extractor.rb)."""
+        self.quick_actions += re.findall(r"(?m)^/\w+", text)
+        return re.sub(r"(?m)^/\w+.*\n?", "", text).rstrip()
 
     def _edit_note(self, places: Mapping[str, str], _: Any, tree: Tree) -> Any:
         for note in self.notes.get(int(places["iid"]), []):
@@ -230,25 +258,19 @@ class FakeGitlab:
                 return note
         return 404, {"message": "404 Note Not Found"}
 
-    def _rules(self, *_: Any) -> Any:
-        if self.resets_approvals is None:
-            return 403, {"message": "403 Forbidden"}
-        return {
-            "reset_approvals_on_push": self.resets_approvals,
-            "disable_overriding_approvers_per_merge_request": False,
-        }
-
-    def _approvals(self, places: Mapping[str, str], *_: Any) -> Any:
+    def _versions(self, places: Mapping[str, str], *_: Any) -> list[Tree]:
+        """Newest first (lib/api/merge_request_diffs.rb)."""
         found = self._numbered(places)
         assert found is not None
-        given = len(found.approved_by)
-        return {
-            "approved": given >= found.approvals_required,
-            "approvals_required": found.approvals_required,
-            "approvals_left": max(0, found.approvals_required - given),
-            "approved_by": found.approved_by,
-            "updated_at": _DAY.format(3, 0),
-        }
+        return found.versions[::-1]
+
+    def _approvals(self, places: Mapping[str, str], *_: Any) -> Any:
+        """Free has no counts and no time of its own here (lib/api/entities/merge_request_approvals.rb); approval rules add counts."""
+        found = self._numbered(places)
+        assert found is not None
+        left = max(0, found.approvals_required - len(found.approved_by))
+        counts = {"approvals_required": found.approvals_required, "approvals_left": left}
+        return {"approved_by": found.approved_by, **(counts if found.approvals_required else {})}
 
     def _commit(self, places: Mapping[str, str], *_: Any) -> Any:
         known = {sha for each in self.requests for sha in (each.sha, each.merge_sha, each.squash_sha)}
@@ -269,7 +291,8 @@ class FakeGitlab:
 
     def _new_status(self, places: Mapping[str, str], _: Any, tree: Tree) -> Any:
         present = self.statuses.setdefault(places["sha"], [])
-        if any(each["name"] == tree["name"] and each["status"] == tree["state"] for each in present[-1:]):
+        # Only an unfinished status is updated; after a finished one a new one is made (app/services/ci/create_commit_status_service.rb).
+        if any(each["name"] == tree["name"] and each["status"] == tree["state"] == "pending" for each in present[-1:]):
             return 400, {"message": f"Cannot transition status via :enqueue from :{tree['state']}"}
         made = {
             "id": self._id(),
@@ -335,7 +358,6 @@ _MR = f"{_P}/merge_requests/:iid"
 _ROUTES = (
     ("GET /user", "_user"),
     (f"GET {_P}", "_project"),
-    (f"GET {_P}/approvals", "_rules"),
     (f"GET {_P}/repository/branches/:branch", "_branch"),
     (f"GET {_P}/repository/commits/:sha", "_commit"),
     (f"GET {_P}/repository/commits/:sha/merge_requests", "_requests_of"),
@@ -347,6 +369,7 @@ _ROUTES = (
     (f"GET {_MR}", "_get"),
     (f"PUT {_MR}", "_update"),
     (f"GET {_MR}/approvals", "_approvals"),
+    (f"GET {_MR}/versions", "_versions"),
     (f"GET {_MR}/notes", "_notes"),
     (f"POST {_MR}/notes", "_new_note"),
     (f"PUT {_MR}/notes/:note", "_edit_note"),

@@ -19,6 +19,7 @@ from gitops_ctl.forge.errors import (
     Refused,
     RepositoryUnavailable,
     TokenRejected,
+    Unavailable,
 )
 from gitops_ctl.forge.neutral import approvals, latest_reviews
 from tests.support.forge_github import OPERATIONS, FakeGithub
@@ -270,6 +271,35 @@ async def test_reviews_in_neutral_words(github, adapter):
     assert [review.user.login for review in approvals(reviews, head=TIP)] == ["bob"]
 
 
+@pytest.mark.parametrize(
+    "push",
+    [{"committed": 3}, {"committed": 0}, {"committed": 3, "forced": False}],
+    ids=["rebase", "rebase with an old date", "update branch"],
+)
+async def test_an_approval_that_github_moved_to_a_new_head_does_not_count(github, adapter, push):
+    github.most_per_page = 1
+    github.open(HEAD, sha=OLD)
+    github.event(1, "labeled", hour=1)
+    github.review(1, "early", "APPROVED", commit=OLD, hour=2)
+    github.push_same_patch(1, TIP, hour=3, **push)
+    github.review(1, "late", "APPROVED", commit=TIP, hour=4)
+    github.event(1, "head_ref_deleted", hour=5)
+    reviews = await adapter.reviews(await adapter.get(1))
+    assert [review.user.login for review in approvals(reviews, head=TIP)] == ["late"]
+
+
+async def test_a_force_push_cannot_hide_behind_more_events_than_are_read(github, adapter, monkeypatch):
+    monkeypatch.setattr("gitops_ctl.forge.calls.MOST_PAGES", 2)
+    github.most_per_page = 1
+    github.open(HEAD, sha=OLD)
+    github.review(1, "early", "APPROVED", commit=OLD, hour=1)
+    for name in ("labeled", "unlabeled"):
+        github.event(1, name, hour=2)
+    github.push_same_patch(1, TIP, hour=3)
+    with pytest.raises(Unavailable):
+        await adapter.reviews(await adapter.get(1))
+
+
 async def test_the_merge_of_a_commit_is_found_with_the_head_that_was_merged(github, adapter):
     github.open(HEAD)
     github.open("other", state="closed", merge_sha=MERGE, merged_by="ann", sha=OLD)
@@ -401,4 +431,4 @@ async def test_another_reader_sees_the_double_as_we_do(github, adapter):
 
 
 def test_no_operation_is_described_that_the_adapter_does_not_use():
-    assert len(set(OPERATIONS)) == 19
+    assert len(set(OPERATIONS)) == 20

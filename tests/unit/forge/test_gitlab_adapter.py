@@ -169,40 +169,52 @@ async def test_one_comment_per_marker_found_by_author_and_marker(gitlab, adapter
     assert gitlab.calls.count("PUT /projects/:id/merge_requests/:iid/notes/:note") == 1
 
 
-async def test_an_approval_binds_the_head_where_pushes_take_approvals_away(gitlab, adapter):
-    request = gitlab.open(HEAD)
-    request.approved_by = [
-        {"user": account("bob"), "approved_at": "2026-01-01T02:00:00.000Z"},
-        {"user": account("ann")},
-    ]
+@pytest.mark.parametrize("dated", [True, False], ids=["approved_at", "system notes"])
+async def test_only_an_approval_after_the_last_push_counts(gitlab, adapter, dated):
+    gitlab.dates_approvals, gitlab.most_per_page = dated, 2
+    request = gitlab.open(HEAD, sha=OLD)
+    for login in ("early", "again"):
+        gitlab.approve(request, login, hour=1)
+    gitlab.push(request, TIP, hour=2)
+    gitlab.approve(request, "late", hour=3)
+    gitlab.approve(request, "again", hour=4)
+    gitlab.note(1, "early", "approved this merge request")["created_at"] = "2026-01-01T05:00:00.000Z"
+    gitlab.push(request, TIP, hour=6)  # a new version of the same head
     reviews = await adapter.reviews(await adapter.get(1))
-    assert [(r.user.login, r.state, r.commit, r.stale, r.at.hour) for r in reviews] == [
-        ("bob", "approved", TIP, False, 2),
-        ("ann", "approved", TIP, False, 3),
+    assert [(r.user.login, r.commit, r.stale, r.at.hour) for r in reviews] == [
+        ("early", "", True, 1),
+        ("late", TIP, False, 3),
+        ("again", TIP, False, 4),
     ]
-    assert len(approvals(reviews, head=TIP)) == 2
 
 
-@pytest.mark.parametrize("setting", [False, None], ids=["pushes keep approvals", "the setting cannot be read"])
-async def test_an_approval_without_a_head_counts_nowhere(gitlab, adapter, setting):
-    gitlab.resets_approvals = setting
+async def test_an_approval_of_another_head_does_not_count_when_the_first_head_comes_back(gitlab, adapter):
+    request = gitlab.open(HEAD)
+    gitlab.push(request, OLD, hour=1)
+    gitlab.approve(request, "bob", hour=2)
+    gitlab.push(request, TIP, hour=3)
+    assert approvals(await adapter.reviews(await adapter.get(1)), head=TIP) == ()
+
+
+async def test_an_approval_without_a_time_counts_nowhere(gitlab, adapter):
     gitlab.open(HEAD).approved_by = [{"user": account("bob")}]
     reviews = await adapter.reviews(await adapter.get(1))
     assert [(review.commit, review.stale) for review in reviews] == [("", True)]
-    assert approvals(reviews, head=TIP) == ()
 
 
 async def test_a_push_between_two_reads_never_moves_an_approval_to_another_head(gitlab, adapter):
     request = gitlab.open(HEAD)
-    request.approved_by = [{"user": account("bob")}]
     pr = await adapter.get(1)
-
-    def push() -> None:
-        request.sha, request.approved_by = OLD, []
-
-    gitlab.before["GET /projects/:id/merge_requests/:iid/approvals"] = push
+    gitlab.push(request, OLD, hour=1)
+    gitlab.approve(request, "bob", hour=2)
     with pytest.raises(Unavailable, match="head moved"):
         await adapter.reviews(pr)
+
+
+async def test_no_line_of_a_comment_is_run_as_a_quick_action(gitlab, adapter):
+    pr = await adapter.create(HEAD, base="main", title="t", body="b")
+    await adapter.put_comment(pr, marker=MARK, text="/approve\nfile\n/merge")
+    assert gitlab.quick_actions == []
 
 
 @pytest.mark.parametrize("complete", [True, False], ids=["list is complete", "list misses it"])
@@ -236,6 +248,7 @@ async def test_a_squash_is_the_merge_that_lands(gitlab, adapter):
         ("conflict", True, False, ("conflicts",)),
         ("not_approved", False, True, ("approvals missing: 1 of 2",)),
         ("ci_must_pass", False, True, ("the pipeline has to succeed",)),
+        ("merge_request_blocked", False, True, ("blocked by another merge request",)),
         ("draft_status", False, True, ("draft",)),
         ("requested_changes", False, True, ("changes requested",)),
         ("something_new", False, True, ()),
@@ -251,11 +264,11 @@ async def test_a_status_is_sent_when_it_changes(gitlab, adapter):
     put = {"context": "gitops-ctl/check", "state": "error", "text": "2 findings"}
     assert await adapter.set_status(TIP, **put) is True
     assert await adapter.set_status(TIP, **put) is False
-    assert (
-        await adapter.set_status(TIP, **{**put, "text": "3 findings"}) is False
-    )  # GitLab takes no second one of the state
+    assert await adapter.set_status(TIP, **{**put, "text": "3 findings"}) is True
+    assert await adapter.set_status(TIP, **{**put, "state": "pending"}) is True
+    assert await adapter.set_status(TIP, **{**put, "state": "pending", "text": "still"}) is False
     assert await adapter.set_status(TIP, **{**put, "state": "success", "url": "https://git.example.net/x"}) is True
-    assert [status["status"] for status in gitlab.statuses[TIP]] == ["failed", "success"]
+    assert [status["status"] for status in gitlab.statuses[TIP]] == ["failed", "failed", "pending", "success"]
 
 
 async def test_what_the_forge_says_about_a_signature(gitlab, adapter):
