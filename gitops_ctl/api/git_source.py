@@ -224,6 +224,8 @@ class Accepted(Model):
     """The pinned commit under which it was accepted."""
     used_pin: CommitId | None = None
     """The last pin that had its one chance to move the revision back; left out when that is `root`."""
+    policy_path: Annotated[str, Field(max_length=4096)] | None = None
+    """The `spec.trust.policyPath` under which it was accepted; left out for the default path."""
     verifier_version: Annotated[str, Field(min_length=1, max_length=64)]
     at: Timestamp
     review_evidence: Annotated[tuple[ReviewEvidence, ...], Field(max_length=100)] = ()
@@ -234,6 +236,10 @@ class Rejected(Model):
 
     commit: CommitId
     reason: Annotated[str, Field(min_length=1, max_length=64, pattern=patterns.KIND)]
+    person: ShortText = ""
+    """Who was judged: the signer, or the reviewers of a merge by the forge."""
+    key: ShortText = ""
+    """The key that signed, also when the policy lists it for nobody."""
     path: Annotated[str, Field(max_length=4096)] = ""
     verb: Annotated[str, Field(max_length=32)] = ""
     rule: ShortText = ""

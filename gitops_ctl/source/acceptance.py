@@ -50,12 +50,13 @@ def range_request(source: GitSource, *, facts: Facts, tip: RemoteTip, url: str, 
         tip=tip.commit,
         first_seen=facts.first_seen,
         now=now,
-        tag=tip.tag,
+        tag=None if ref.branch else tip.tag,
         policy_path=trust.policy_path,
         limit=source.spec.limits.commits_per_pass,
         accepted_root=accepted.root if accepted else None,
         accepted_key_set_digest=accepted.key_set_digest if accepted else None,
         accepted_verifier_version=accepted.verifier_version if accepted else None,
+        accepted_policy_path=accepted.policy_path if accepted else None,
         used_pin=accepted.used_pin or None if accepted else None,
         accepted_tag=accepted.tag or None if accepted else None,
         reviews=stored,
@@ -131,6 +132,8 @@ def _refusal(verdict: RangeVerdict) -> Refusal | None:
         verb=refused.verb,
         rule=refused.rule,
         hint=refused.hint,
+        person=refused.person,
+        key=refused.key,
     )
 
 
@@ -149,9 +152,9 @@ def _acceptance(
     pin = request.root.commit if before is None or verdict.is_pin_used else before.used_pin or before.root
     if verdict.accepted is None or not judged.tree or not verdict.key_set_digest or not verdict.policy_digest:
         return _with_pin(before, pin) if before is not None else None
-    root, version = request.root.commit, VERIFIER_VERSION
+    root, version, policy_path = request.root.commit, VERIFIER_VERSION, request.policy_path
     if before is not None and not verdict.effects_allowed:
-        root, version = before.root, before.verifier_version
+        root, version, policy_path = before.root, before.verifier_version, before.policy_path
     found = Acceptance(
         revision=verdict.accepted,
         tag=_tag(before, judged=judged, request=request),
@@ -161,6 +164,7 @@ def _acceptance(
         verifier_version=version,
         at=request.now.replace(microsecond=0),
         reviews=reviews,
+        policy_path=policy_path,
     )
     found = _with_pin(found, pin)
     return before if before is not None and replace(found, at=before.at) == before else found
@@ -175,4 +179,6 @@ def _tag(before: Acceptance | None, *, judged: Judged, request: RangeRequest) ->
     """The accepted tag object: this one only when it was accepted itself (fault X08)."""
     if judged.verdict.verdict == ACCEPTED:
         return request.tag or ""
-    return before.tag if before is not None and before.revision == judged.verdict.accepted else ""
+    if before is None or request.has_new_policy_path:
+        return ""
+    return before.tag if before.revision == judged.verdict.accepted else ""

@@ -198,6 +198,7 @@ class SourceController:
 
     async def _work(self, work: Work) -> float:
         memory = work.memory
+        memory.follow_spec(work.source.spec)
         facts = self._remembered(work.source, memory=memory, requested=request_of(work.tree))
         found, delay_s = await self._attempt(work, facts)
         await self._record(work.tree, source=work.source, facts=found.facts, memory=memory)

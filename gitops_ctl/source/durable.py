@@ -6,6 +6,7 @@ from datetime import datetime
 from typing import Final
 
 from gitops_ctl.api.gitops import GitSourceStatus
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.clock import from_rfc3339, to_rfc3339
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, list_at, text_at
 from gitops_ctl.source.forge_reviews import Reading
@@ -35,6 +36,7 @@ def acceptance_of(status: GitSourceStatus) -> Acceptance | None:
         at=from_rfc3339(accepted.at),
         reviews=tuple(_tree(entry.model_dump(mode="json", by_alias=True)) for entry in accepted.review_evidence),
         used_pin=accepted.used_pin or "",
+        policy_path=accepted.policy_path or POLICY_PATH,
     )
 
 
@@ -56,7 +58,15 @@ def facts_of(status: GitSourceStatus, *, trusted: bool) -> Facts:
     if facts.accepted is not None:
         message = message.removesuffix(f"; {in_force_text(facts.accepted.revision)}")
     refusal = Refusal(
-        rejected.commit, rejected.reason, message, rejected.path, rejected.verb, rejected.rule, rejected.hint
+        commit=rejected.commit,
+        reason=rejected.reason,
+        message=message,
+        path=rejected.path,
+        verb=rejected.verb,
+        rule=rejected.rule,
+        hint=rejected.hint,
+        person=rejected.person,
+        key=rejected.key,
     )
     return replace(facts, verdict=rejected.reason, message=message, refusal=refusal, effects_allowed=effects_allowed)
 

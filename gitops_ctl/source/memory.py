@@ -7,14 +7,16 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, TypeVar
 
-from gitops_ctl.api.gitops import GitSource
+from gitops_ctl.api.gitops import GitSource, GitSourceSpec
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.git.repository import Snapshot
+from gitops_ctl.source.acceptance import without_verdict
 from gitops_ctl.source.forge_reviews import Reading
 from gitops_ctl.source.judging import SourceCaches
 from gitops_ctl.source.model import Facts
+from gitops_ctl.trust.chain import VerdictCache
 
 SLOW_S: Final = 5.0
 """A pass that failed after so long has kept a worker waiting, and the next one probably will."""
@@ -34,6 +36,7 @@ class Memory:
     """Belongs to one object under one `spec.trust`; with another one, another memory begins.
 
     Attributes:
+        inputs: the other members of the spec that verdicts depend on, as of the last pass.
         poked, hinted: somebody asked for a poll; the pass at work answers that.
         judged: inputs of the last verdict that does not clear by itself; the same inputs are not judged twice.
         rests_on: commits that the copy held for that verdict.
@@ -49,6 +52,7 @@ class Memory:
     trust: JsonObject
     caches: SourceCaches
     facts: Facts
+    inputs: tuple[object, ...] = ()
     generation: int = -1
     failures: int = 0
     is_slow: bool = False
@@ -66,6 +70,17 @@ class Memory:
     stored: JsonObject = field(default_factory=dict)
     is_outdated: bool = False
     _waiting: asyncio.Timeout | None = None
+
+    def follow_spec(self, spec: GitSourceSpec) -> None:
+        """Forget the verdict on the tip, and all that was cached for it, when one of its inputs has changed."""
+        inputs = (spec.url, spec.ref, spec.forge, spec.limits)
+        if self.inputs not in ((), inputs):
+            self.caches = SourceCaches(VerdictCache(), self.caches.documents)
+            self.readings = {}
+            # A refusal of the accepted revision itself depends on none of them.
+            if self.facts.effects_allowed:
+                self.facts = without_verdict(self.facts)
+        self.inputs = inputs
 
     async def ask(self, call: Callable[[], Awaitable[T]]) -> T:
         """What a server answers.  Only this is ever cut short: a judging thread cannot be, and a write should not be.

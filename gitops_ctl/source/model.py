@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.trust.firstseen import FirstSeen
@@ -20,6 +21,7 @@ class Acceptance:
         at: our own time of the acceptance.
         reviews: evidence of merges by a forge, as stored.
         used_pin: the last pin that had its one chance to move the revision back; empty when that is `root`.
+        policy_path: of the policy under which it was accepted.
     """
 
     revision: str
@@ -31,6 +33,7 @@ class Acceptance:
     at: datetime
     reviews: tuple[JsonObject, ...] = ()
     used_pin: str = ""
+    policy_path: str = POLICY_PATH
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +55,8 @@ class Refusal:
     verb: str = ""
     rule: str = ""
     hint: str = ""
+    person: str = ""
+    key: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -90,6 +90,7 @@ class Pull:
     """One open pull request between passes; `status` is empty while its head is not checked."""
 
     head: str = ""
+    policy_digest: str = ""
     status: tuple[StatusState, str] | None = None
     status_sent: bool = False
     status_due_s: float = 0.0
@@ -193,8 +194,13 @@ class PullTelling:
         )
 
     def _is_check_due(self, pr: PullRequest, pull: Pull) -> bool:
-        if pull.head != pr.head.sha:
-            pull.head, pull.status, pull.status_sent = pr.head.sha, None, False
+        """A head is checked once for each trust policy of the base."""
+        accepted = self._source.status.accepted
+        # The status is written before the revision is handed over, so the two can differ for a moment.
+        is_current = accepted is not None and accepted.revision == self._revision.commit
+        digest = accepted.policy_digest if accepted is not None and is_current else pull.policy_digest
+        if (pull.head, pull.policy_digest) != (pr.head.sha, digest):
+            pull.head, pull.policy_digest, pull.status, pull.status_sent = pr.head.sha, digest, None, False
             pull.failures, pull.retry_due_s = 0, 0.0
         return pull.status is None and self._now_s() >= pull.retry_due_s
 

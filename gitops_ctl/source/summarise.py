@@ -7,6 +7,7 @@ alarm.  No message holds a counter that changes from pass to pass, so an unchang
 from collections.abc import Iterator
 from datetime import datetime
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.conditions import Condition, cut, merge_conditions
 from gitops_ctl.core.duration import to_text
@@ -21,7 +22,7 @@ IN_PROGRESS = "VerificationInProgress"
 NOTHING_IN_FORCE = "no accepted revision is in force: nothing is applied, and nothing is rolled back"
 _HINT_LIMIT = 1000
 _PATH_LIMIT = 4096
-_RULE_LIMIT = 256
+_SHORT_LIMIT = 256
 
 
 def status_of(facts: Facts, *, previous: JsonObject, generation: int, interval_s: float, now: datetime) -> JsonObject:
@@ -65,18 +66,22 @@ def _accepted(accepted: Acceptance) -> dict[str, JsonValue]:
         entry["tag"] = accepted.tag
     if accepted.used_pin:
         entry["usedPin"] = accepted.used_pin
+    if accepted.policy_path != POLICY_PATH:
+        entry["policyPath"] = accepted.policy_path
     if accepted.reviews:
         entry["reviewEvidence"] = list(accepted.reviews)
     return entry
 
 
 def _rejected(refusal: Refusal) -> dict[str, JsonValue]:
+    signer = {"person": refusal.person, "key": refusal.key}
     return {
         "commit": refusal.commit,
         "reason": refusal.reason,
+        **{name: cut(text, limit=_SHORT_LIMIT) for name, text in signer.items() if text},
         "path": cut(refusal.path, limit=_PATH_LIMIT),
         "verb": refusal.verb,
-        "rule": cut(refusal.rule, limit=_RULE_LIMIT),
+        "rule": cut(refusal.rule, limit=_SHORT_LIMIT),
         "hint": cut(redact_text(refusal.hint), limit=_HINT_LIMIT),
     }
 

@@ -13,7 +13,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops import GitSource, parse_git_source
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.jsonvalue import JsonObject
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.forge import access
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.errors import RepositoryUnavailable, TokenRejected
@@ -38,6 +38,8 @@ class _Memory:
         rejected: the token that the forge does not know: nothing is tried with it again.
     """
 
+    inputs: tuple[object, ...]
+    """The object and the members of its spec that checks depend on; the rest holds only while they stay the same."""
     told: Told = field(default_factory=Told)
     verdict: Verdict | None = None
     verdict_due_s: float = 0.0
@@ -65,7 +67,11 @@ class Teller:
         if tree is None or source is None or not _is_on(source):
             self._memories.pop(key, None)
             return None
-        memory = self._memories.setdefault(key, _Memory())
+        spec = source.spec
+        inputs = (text_at(tree, "metadata", "uid"), spec.url, spec.ref, spec.trust, spec.forge, spec.limits)
+        memory = self._memories.get(key)
+        if memory is None or memory.inputs != inputs:
+            memory = self._memories[key] = _Memory(inputs)
         verdict = verdict_of(tree, self._syncs(key))
         rest_s = self._rest_s(memory, verdict)
         if rest_s > 0:

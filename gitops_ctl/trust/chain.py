@@ -4,14 +4,14 @@ Rules:
   * T is L or descends from L, and L lies on the first-parent line of T; otherwise nothing moves (A2).
   * Every commit of L..T is judged, merged-in ones too, each after its parents; the oldest refused one stops the source (A3).
   * L moves along the first-parent line, as each commit on it and all that it brings in are accepted (A10).
-  * A new `revoked` entry, a new pinned root or a new verifier version judges root..L again, before any effect (A6).
+  * A new `revoked` entry, a new pinned root, policy path or verifier version judges root..L again, before any effect (A6).
   * A new pinned root replaces L where it must, once: at the first tip of the server, whatever the verdict is then.
   * A bounded number of commits is judged per call; progress is kept in the `VerdictCache`.
 
 Bytes in, verdicts out: no clock, no network.  An `ObjectStore` belongs to one thread, and so does a call.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 
 from gitops_ctl.core.canonical import digest_lines
@@ -27,9 +27,10 @@ from gitops_ctl.trust.lines import Line, Lines
 from gitops_ctl.trust.plain import KNOWN_BLOBS, Known, PlainFiles
 from gitops_ctl.trust.policies import Policies, PolicyCache
 from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict, RefusedCommit, Root
+from gitops_ctl.trust.reviews import ReviewEvidence
 from gitops_ctl.trust.rulebook import Revocation, TrustPolicy
 from gitops_ctl.trust.sighting import Times
-from gitops_ctl.trust.tags import judge_tag
+from gitops_ctl.trust.tags import is_named, judge_tag
 from gitops_ctl.trust.unsigned import explain_unsigned
 from gitops_ctl.trust.verdict import ACCEPTED, CommitRefused, refusal_from
 
@@ -66,11 +67,15 @@ class VerdictCache:
         """(context, root) to the newest commit of the line up to which a range was judged again."""
         self._merge: tuple[str, str] = ("", "")
         self._done: set[str] = set()
+        self._reviews: dict[str, ReviewEvidence] = {}
 
-    def done_below(self, context: str, merge: str) -> set[str]:
-        """Accepted commits below a merge that is not finished; only those of the latest merge are kept."""
-        if self._merge != (context, merge) or len(self._done) > PARTIAL_LIMIT:
-            self._merge, self._done = (context, merge), set()
+    def done_below(self, context: str, merge: str, *, reviews: Mapping[str, ReviewEvidence] | None = None) -> set[str]:
+        """Accepted commits below the latest unfinished merge; forgotten when reviews that they may rest on have changed."""
+        reviews = reviews or {}
+        changed = any(self._reviews.get(name, evidence) != evidence for name, evidence in reviews.items())
+        if changed or self._merge != (context, merge) or len(self._done) > PARTIAL_LIMIT:
+            self._merge, self._done, self._reviews = (context, merge), set(), {}
+        self._reviews.update(reviews)
         return self._done
 
 
@@ -168,7 +173,8 @@ class _Range:
         """Whether L was accepted under another root or by other rules than the present ones."""
         request = self._request
         same_root = request.accepted_root in (None, request.root.commit) and not self._is_pin_new
-        return not (same_root and request.accepted_verifier_version in (None, VERIFIER_VERSION))
+        same_rules = request.accepted_verifier_version in (None, VERIFIER_VERSION) and not request.has_new_policy_path
+        return not (same_root and same_rules)
 
     def _is_apart(self) -> bool:
         """Whether a new root is not contained in L, or T does not descend from L."""
@@ -286,7 +292,10 @@ class _Range:
     def _is_tag_accepted(self) -> bool:
         """The tag object that brought L was judged by the policy before it; the one at L speaks about the next tag only."""
         request = self._request
-        return request.tag is not None and request.tag == request.accepted_tag and request.tip == request.accepted
+        if request.tag is None or request.tag != request.accepted_tag or request.tip != request.accepted:
+            return False
+        # The signature covers the name inside the object, and anybody who can push may publish it under another.
+        return not request.has_new_policy_path and is_named(self._store, tag=request.tag, ref=request.ref)
 
     def _lines_after(self, before: str, commits: Sequence[str]) -> Iterator[Line]:
         self._remaining = len(commits)
@@ -297,7 +306,7 @@ class _Range:
     def _judge_line(self, line: Line, *, scope: Scope, context: str) -> None:
         """One commit of the first-parent line and all that it brings in."""
         judge = self._judge(scope)
-        done = self._cache.done_below(context, line.tip) if line.merged else set()
+        done = self._cache.done_below(context, line.tip, reviews=scope.reviews) if line.merged else set()
         for place, commit in enumerate((*line.merged, line.tip)):
             if commit in done:
                 continue
@@ -338,6 +347,8 @@ class _Range:
             message=message,
             merge=where.merge,
             head=where.head,
+            person=where.person,
+            key=where.key_seen,
         )
         return self._verdict(error.reason, refused=refused, pending=error.is_pending, message=message)
 

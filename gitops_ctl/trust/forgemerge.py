@@ -4,9 +4,13 @@ What no review can allow is refused at once; what reviews could allow waits for 
 requirements are told in words.
 """
 
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Sequence
+from posixpath import basename
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.git.objects import RawCommit
+from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.git.tree import entry_at
 from gitops_ctl.trust.authority import FORGE_GATED, View, is_carried
 from gitops_ctl.trust.changes import Change
 from gitops_ctl.trust.reviews import ReviewEvidence, uncounted
@@ -14,6 +18,8 @@ from gitops_ctl.trust.rulebook import TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, Where
 
 _SHOWN = 5
+_RENAME_PATHS = 200
+"""Differing paths among which a rename is looked for; it only improves a message."""
 
 
 def needs_reviews(views: Iterable[View], *, changes: Collection[Change], commit: str, merge: str) -> CommitRefused:
@@ -58,6 +64,46 @@ def not_enough(view: View, *, evidence: ReviewEvidence | None, commit: str, need
         "or merge on a workstation with a signed commit",
         where=Where(verb="merge", rule="merges.requireReviews"),
     )
+
+
+def explain_unclean(store: ObjectStore, merge: RawCommit, *, paths: Iterable[str]) -> CommitRefused:
+    """Return the refusal of a forge's merge that differs from its replay in `paths`.
+
+    Git carries an edit along when the other side renames the file.  The replay does not: the edit was authorised for the old
+    path, and other rules may hold at the new one.
+    """
+    differing = list(dict.fromkeys(paths))
+    message = f"the forge's key signed a merge that is not clean; it differs in {', '.join(differing[:_SHOWN])}"
+    if rename := _find_rename(store, merge, paths=differing):
+        message += (
+            f": one side renamed {rename[0]} to {rename[1]} while the other changed it, "
+            "and a change is not authorised under a path at which nobody signed it"
+        )
+    return CommitRefused(
+        message,
+        code=ErrorCode.PATH_NOT_AUTHORISED,
+        commit=merge.id,
+        hint="rebase the branch onto its base with signed commits and merge it again, "
+        "or merge on a workstation with a signed merge commit",
+        where=Where(path=differing[0], verb="merge", rule="merges.forgeKeys"),
+    )
+
+
+def _find_rename(store: ObjectStore, merge: RawCommit, *, paths: Sequence[str]) -> tuple[str, str] | None:
+    """Return (old, new) for a file that one parent holds at `old`, and the merge at `new` instead."""
+    merged, *parents = (
+        {path: entry.id for path in paths[:_RENAME_PATHS] if (entry := entry_at(store, tree, path))}
+        for tree in (merge.tree, *(store.links(parent).tree for parent in merge.parents[:2]))
+    )
+    candidates = [
+        (old, new)
+        for edited, renamed in (parents, parents[::-1])
+        for old in edited.keys() - merged.keys() - renamed.keys()
+        for new in merged.keys() - edited.keys()
+        # A file that was added to a renamed directory is at `new` in neither parent.
+        if new in renamed or merged[new] == edited[old]
+    ]
+    return min(candidates, key=lambda pair: (basename(pair[0]) != basename(pair[1]), pair), default=None)
 
 
 def _never(change: Change, *, view: View, commit: str) -> CommitRefused | None:

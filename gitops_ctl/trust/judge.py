@@ -21,7 +21,7 @@ from gitops_ctl.trust.blends import is_explained
 from gitops_ctl.trust.bounded import Bounded
 from gitops_ctl.trust.changes import BlobDocuments, Change, changes_of
 from gitops_ctl.trust.consent import Introduction, Moment, consenting, has_stood
-from gitops_ctl.trust.forgemerge import needs_reviews, not_enough
+from gitops_ctl.trust.forgemerge import explain_unclean, needs_reviews, not_enough
 from gitops_ctl.trust.introducers import Introducers
 from gitops_ctl.trust.keys import Owner, OwnerKind
 from gitops_ctl.trust.lines import Line, Lines
@@ -194,8 +194,9 @@ class Judge:
         try:
             return self._judge_for(who, raw, line=line)
         except CommitRefused as error:
-            # Each message names the key, also where the key was good and the right is missing (fault X15).
-            error.where = replace(error.where, key_seen=error.where.key_seen or who.fingerprint)
+            # Each refusal names signer and key, also where the key was good and the right is missing (fault X15).
+            person, key = error.where.person or str(who.owner), error.where.key_seen or who.fingerprint
+            error.where = replace(error.where, person=person, key_seen=key)
             raise
 
     def _judge_for(self, who: Who, raw: RawCommit, *, line: Line) -> Accepted:
@@ -293,10 +294,7 @@ class Judge:
         if len(raw.parents) < 2:
             raise self._unauthorised(raw.id, "the forge's key signed a commit that is no merge", hint=FORGE_HINT)
         if changes:
-            paths = ", ".join(dict.fromkeys(change.path for change in list(changes)[:5]))
-            raise self._unauthorised(
-                raw.id, f"the forge's key signed a merge that is not clean; it differs in {paths}", hint=FORGE_HINT
-            )
+            raise explain_unclean(self._store, raw, paths=[change.path for change in changes])
         return (Decision(Change("", "merge", None, None, (), ""), "merges.forgeKeys", ()),)
 
     def _judge_changes(

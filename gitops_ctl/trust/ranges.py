@@ -30,6 +30,7 @@ class RangeRequest:
         limit: commits to judge in this call.
         accepted_root, accepted_key_set_digest, accepted_verifier_version: from the status, under which L was judged; None
             takes the present ones.
+        accepted_policy_path: the path of the policy that judged L; None takes the present one.
         used_pin: the last root that had its one chance to replace L; None takes `accepted_root`.
         is_polled: the tip is what the server names; False when L is judged from the copy alone.
         accepted_tag: the tag object that was accepted with L.
@@ -50,6 +51,7 @@ class RangeRequest:
     accepted_root: str | None = None
     accepted_key_set_digest: str | None = None
     accepted_verifier_version: str | None = None
+    accepted_policy_path: str | None = None
     used_pin: str | None = None
     is_polled: bool = True
     accepted_tag: str | None = None
@@ -59,6 +61,10 @@ class RangeRequest:
     @property
     def follows_tag(self) -> bool:
         return self.tag is not None or self.ref.startswith("refs/tags/")
+
+    @property
+    def has_new_policy_path(self) -> bool:
+        return self.accepted_policy_path not in (None, self.policy_path)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,6 +81,8 @@ class RefusedCommit:
     merge: str = ""
     """The forge's merge whose reviews have to be read before anything can be said."""
     head: str = ""
+    person: str = ""
+    key: str = ""
 
 
 @dataclass(frozen=True, slots=True)

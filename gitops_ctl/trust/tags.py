@@ -11,6 +11,11 @@ from gitops_ctl.trust.signers import Sight, signer_of
 from gitops_ctl.trust.verdict import CommitRefused, refusal_from
 
 
+def is_named(store: ObjectStore, *, tag: str, ref: str) -> bool:
+    """Return whether the tag object carries the name of the ref; False when the store lacks it."""
+    return store.contains(tag) and store.tag(tag).name == ref.removeprefix("refs/tags/")
+
+
 def judge_tag(store: ObjectStore, *, tag: str | None, ref: str, tip: str, policy: TrustPolicy, scope: Scope) -> None:
     """Require that an entitled person signed the tag, for this name and this commit.
 

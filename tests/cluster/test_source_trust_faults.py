@@ -40,6 +40,8 @@ async def test_X01_a_revoked_key_of_an_accepted_commit_ends_every_effect_and_rol
     revoked = world.push({POLICY_PATH: revoking(world, AUTHOR), "site/late.yaml": config_map("late")}, by=ADMIN)
     ready = await world.until_reason("PathNotAuthorised")
     assert "site/late.yaml" in ready["message"], "the policy and the documents have different owners"
+    rejected = (await world.source_status())["rejected"]
+    assert (rejected["person"], rejected["key"]) == (ADMIN, world.keys[ADMIN].fingerprint)
     world.repo.git("reset", "--quiet", "--hard", signed)
 
     revoked = world.push({POLICY_PATH: revoking(world, AUTHOR)}, by=ADMIN)
@@ -139,6 +141,20 @@ async def _until_tag(world: Product, tag: str) -> Any:
 
     await until(there, what="the tag is accepted")
     return await world.condition()
+
+
+async def test_a_verdict_on_a_tag_ends_when_the_source_follows_another_name(world: Product) -> None:
+    world.commit({"site/base.yaml": config_map("base", "tagged")})
+    tag = world.repo.tag("candidate", signer=world.keys[PLATFORM], author=f"{PLATFORM} <{PLATFORM}@example.net>")
+    world.repo.point("refs/tags/production", tag)
+    await world.source(ref={"tag": "candidate"})
+    await _until_tag(world, tag)
+    await world.source(ref={"tag": "missing"})
+    await world.until_reason("RefNotFound")
+    conditions = (await world.source_status())["conditions"]
+    assert "Verified" not in {condition["type"] for condition in conditions}
+    await world.source(ref={"tag": "production"})
+    await world.until_reason("MalformedObject")
 
 
 async def test_X08_a_tag_that_is_signed_anew_by_a_stranger_is_refused_although_its_commit_is_the_same(

@@ -109,3 +109,11 @@ def test_what_is_asked_names_everything_that_the_record_was_accepted_under() -> 
     assert (asked.accepted, asked.accepted_tag) == (OLD, "7" * 40)
     assert (asked.accepted_root, asked.accepted_key_set_digest) == (ROOT, "sha256:k1")
     assert asked.accepted_verifier_version == VERIFIER_VERSION
+
+
+def test_a_new_policy_path_is_recorded_once_the_history_is_accepted_under_it() -> None:
+    request = replace(REQUEST, policy_path="strict.yaml", accepted_policy_path=BEFORE.policy_path)
+    refused = replace(VERDICT, accepted=OLD, verdict="PathNotAuthorised", effects_allowed=False)
+    lagging = record(replace(BEFORE, tag="7" * 40), refused, request)
+    assert (lagging.policy_path, lagging.tag) == (BEFORE.policy_path, "")
+    assert record(BEFORE, VERDICT, request).policy_path == "strict.yaml"

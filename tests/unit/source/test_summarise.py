@@ -13,7 +13,7 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.conditions import condition_of
 from gitops_ctl.core.errors import NotFound, Refused, Unavailable
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
-from gitops_ctl.source.durable import acceptance_of, first_seen_of, observed_of
+from gitops_ctl.source.durable import acceptance_of, facts_of, first_seen_of, observed_of
 from gitops_ctl.source.model import Acceptance, Facts, Observed, Refusal
 from gitops_ctl.source.summarise import status_of
 from gitops_ctl.trust.firstseen import FirstSeen
@@ -152,6 +152,13 @@ def test_the_durable_members_come_back_as_they_were() -> None:
     assert acceptance_of(stored) == ACCEPTED
     assert observed_of(stored) == FACTS.observed
     assert first_seen_of(stored) == FACTS.first_seen
+
+
+def test_policy_path_person_and_key_survive_a_restart() -> None:
+    accepted, refusal = replace(ACCEPTED, policy_path="strict.yaml"), replace(REFUSAL, person="ann", key="SHA256:abc")
+    stored = status(replace(FACTS, accepted=accepted, refusal=refusal))
+    facts = facts_of(GitSourceStatus.model_validate_json(canonical_json(stored)), trusted=True)
+    assert (facts.accepted, facts.refusal.person, facts.refusal.key) == (accepted, "ann", "SHA256:abc")
 
 
 def test_an_old_tip_raises_the_alarm_and_changes_nothing_else() -> None:

@@ -131,6 +131,18 @@ async def test_one_check_for_each_head(office: Office) -> None:
     assert checks(office) == 2
 
 
+async def test_a_head_is_checked_again_under_a_new_policy_and_under_a_new_spec(office: Office) -> None:
+    office.pull(1, GOOD, signer=office.team["ann"])
+    await office.tell()
+    office.status["accepted"]["policyDigest"] = f"sha256:{'1' * 64}"
+    office.passes(61)
+    await office.tell()
+    assert checks(office) == 2
+    office.spec["limits"] = {"depth": 9}
+    await office.tell()
+    assert checks(office) == 3
+
+
 async def test_the_comment_is_updated_in_place_at_most_once_in_a_minute(office: Office) -> None:
     office.pace = replace(office.pace, poll_s=10)
     office.restart()

@@ -222,3 +222,44 @@ def test_a_consent_document_that_two_reviewed_counts_for_the_earliest_alone(tmp_
     refused = story.judge(reviews=told).refused
     assert refused is not None
     assert "needs 3 persons, counted are 2 (adm, bob)" in refused.message
+
+
+def test_a_commit_that_passed_below_a_refused_merge_is_judged_again_when_the_reviews_change(
+    one: Forged, team: Team
+) -> None:
+    repo = one.story.repo
+    repo.git("reset", "--quiet", "--hard", f"{one.merge}^")
+    repo.switch("robot")
+    one.head = repo.commit({"clusters/note.txt": "n"}, signer=team["robot"])
+    repo.switch("main")
+    one.merge = repo.merge("robot", signer=team["forge"])
+    # bob may approve and not edit; ann may edit and not approve her own plan.
+    assert one.refused(one.by("bob")).verb == "edit"
+    assert one.refused(one.by("bob", approves=False), one.by("ann")).verb == "approve"
+
+
+@pytest.mark.parametrize(
+    ("renamed_on", "changed", "old", "new"),
+    [
+        ("main", "a.txt", "clusters/old/a.txt", "clusters/new/a.txt"),
+        ("topic", "a.txt", "clusters/old/a.txt", "clusters/new/a.txt"),
+        ("main", "added.txt", "clusters/old/added.txt", "clusters/new/added.txt"),
+    ],
+)
+def test_a_forge_merge_across_a_rename_is_refused_with_both_paths(
+    one: Forged, team: Team, renamed_on: str, changed: str, old: str, new: str
+) -> None:
+    repo, lines = one.story.repo, "".join(f"{number}\n" for number in range(30))
+    repo.git("reset", "--quiet", "--hard", f"{one.merge}^")
+    repo.commit({"clusters/old/a.txt": lines}, signer=team["ann"])
+    repo.branch("topic")
+    for branch in ("topic", "main"):
+        repo.switch(branch)
+        if branch == renamed_on:
+            repo.git("mv", "clusters/old", "clusters/new")
+        repo.commit({} if branch == renamed_on else {f"clusters/old/{changed}": f"{lines}more\n"}, signer=team["ann"])
+    repo.git("config", "merge.directoryRenames", "true")
+    merge = repo.merge("topic", signer=team["forge"])
+    refused = one.story.judge().refused
+    assert (refused.commit, refused.reason, refused.person) == (merge, "PathNotAuthorised", "forge")
+    assert f"renamed {old} to {new}" in refused.message

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.trust import chain
 from tests.support.trust import NOW, POLICY_PATH, Story, Team, config_map, person
@@ -265,3 +266,15 @@ def test_a_pinned_root_without_a_policy_allows_no_effects(story: Story, team: Te
     story.judge()
     verdict = story.judge(policy_path="elsewhere.yaml")
     assert (verdict.verdict, verdict.effects_allowed) == ("PolicyInvalid", False)
+
+
+def test_another_policy_path_judges_the_accepted_history_again(tmp_path: Path, team: Team) -> None:
+    """Both policies list the same keys and roles, so only their rules tell them apart."""
+    strict = team.policy(rules=[{"paths": ["**"], "verbs": ["edit", "trust"], "roles": ["admin"]}])
+    story = Story.begin(tmp_path / "repo", team.policy(), files={"strict.yaml": strict})
+    commit = story.repo.commit({"clusters/a.yaml": config_map("a")}, signer=team["ann"])
+    assert story.judge().accepted == commit
+    story.root = replace(story.root, policy_digest=digest_bytes(strict.encode()))
+    found = story.judge(policy_path="strict.yaml", accepted_policy_path=POLICY_PATH)
+    assert (found.verdict, found.effects_allowed) == ("PathNotAuthorised", False)
+    assert (found.refused.person, found.refused.key) == ("ann", team["ann"].fingerprint)

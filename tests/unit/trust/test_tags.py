@@ -154,3 +154,20 @@ def test_a_tag_by_a_key_that_is_distrusted_from_a_later_commit_on_is_refused_on_
         assert signer_of(store, raw, policy=policy, revoked=(), sight=sight).key.owner.name == "rel"
         with pytest.raises(CommitRefused, match=f"distrusts the key of rel from {limit} on"):
             judge_tag(store, tag=tag, ref="refs/tags/v1", tip=target, policy=policy, scope=scope)
+
+
+def test_an_accepted_tag_is_refused_under_another_name(story: Story, team: Team) -> None:
+    tip = story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    tag = story.repo.tag("candidate", signer=team["adm"])
+    assert _judge(story, tag, "candidate").verdict == "Accepted"
+    found = story.judge(ref="refs/tags/production", tag=tag, accepted_tag=tag)
+    assert (found.verdict, found.accepted, found.effects_allowed) == ("MalformedObject", tip, True)
+
+
+def test_an_accepted_tag_is_judged_again_under_another_policy_path(story: Story, team: Team) -> None:
+    story.repo.commit({A: config_map("a")}, signer=team["ann"])
+    tag = story.repo.tag("v1", signer=team["stranger"])
+    story.judge()
+    stored = {"ref": "refs/tags/v1", "tag": tag, "accepted_tag": tag}
+    assert story.judge(**stored).verdict == "Accepted"
+    assert story.judge(**stored, accepted_policy_path="former.yaml").verdict == "UnknownSigner"
