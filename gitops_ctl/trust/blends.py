@@ -35,7 +35,7 @@ def _by_identity(documents: Sequence[Document]) -> dict[tuple[ObjectId, int], Js
     found: dict[tuple[ObjectId, int], JsonObject] = {}
     seen = Counter[ObjectId]()
     for document in documents:
-        found[document.id, seen[document.id]] = document.tree
+        found[document.id, seen[document.id]] = document.tree_with_nulls
         seen[document.id] += 1
     return found
 

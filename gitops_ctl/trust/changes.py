@@ -172,7 +172,7 @@ def _document_changes(
     new = _by_name((each.change.path, document) for each in changed for document in each.new.documents)
     for name in dict.fromkeys((*old, *new)):
         for before, after in _pairs(old.get(name, []), new.get(name, []), policy=policy):
-            verbs = verbs_between(before[1].tree if before else None, after[1].tree if after else None)
+            verbs = verbs_between(*(side[1].tree_with_nulls if side else None for side in (before, after)))
             present = after or before
             assert present is not None
             sort, identity = present[1].gvk.group_kind, present[1].id

@@ -45,6 +45,7 @@ def verbs_of(repo: RepoBuilder, old: Mapping[str, str], new: Mapping[str, str]) 
     return sorted((change.path, change.verb, str(change.kind or "")) for change in found)
 
 
+RELEASE = "apiVersion: example.net/v1\nkind: Release\nmetadata: {name: r}\nspec: {values: {a: 1%s}}\n"
 CASES: dict[str, tuple[Mapping[str, str], Mapping[str, str], list[tuple[str, str, str]]]] = {
     "a new document": ({}, {"a.yaml": config_map("a")}, [("a.yaml", "edit", "ConfigMap")]),
     "a changed document": (
@@ -57,6 +58,11 @@ CASES: dict[str, tuple[Mapping[str, str], Mapping[str, str], list[tuple[str, str
         {"a.yaml": config_map("a")},
         {"a.yaml": config_map("b")},
         [("a.yaml", "delete", "ConfigMap"), ("a.yaml", "edit", "ConfigMap")],
+    ),
+    "a null that is a value changes beside another document": (
+        {"a.yaml": config_map("a") + "---\n" + RELEASE % ""},
+        {"a.yaml": config_map("a", x="1") + "---\n" + RELEASE % ", limits: null"},
+        [("a.yaml", "edit", "ConfigMap"), ("a.yaml", "edit", "example.net/Release")],
     ),
     "one of two documents goes": (
         {"a.yaml": config_map("a") + "---\n" + config_map("b")},
