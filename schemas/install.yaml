@@ -422,6 +422,10 @@ spec:
                     pattern: ^[0-9a-f]{40}$
                     type: string
                     description: The last pin that had its one chance to move the revision back; left out when that is `root`.
+                  policyPath:
+                    maxLength: 4096
+                    type: string
+                    description: The `spec.trust.policyPath` under which it was accepted; left out for the default path.
                   verifierVersion:
                     maxLength: 64
                     minLength: 1
@@ -531,6 +535,14 @@ spec:
                     maxLength: 64
                     minLength: 1
                     pattern: ^[A-Z][A-Za-z0-9]*$
+                    type: string
+                  person:
+                    description: 'Who was judged: the signer, or the reviewers of a merge by the forge.'
+                    maxLength: 256
+                    type: string
+                  key:
+                    description: The key that signed, also when the policy lists it for nobody.
+                    maxLength: 256
                     type: string
                   path:
                     maxLength: 4096
