@@ -83,7 +83,7 @@ def explain_unclean(store: ObjectStore, merge: RawCommit, *, paths: Iterable[str
         message,
         code=ErrorCode.PATH_NOT_AUTHORISED,
         commit=merge.id,
-        hint="rebase the branch onto its base with signed commits and merge it again, "
+        hint="use merge commits that change nothing themselves: rebase the branch onto its base and merge it again, "
         "or merge on a workstation with a signed merge commit",
         where=Where(path=differing[0], verb="merge", rule="merges.forgeKeys"),
     )

@@ -62,7 +62,7 @@ CASES: dict[str, tuple[Mapping[str, str], Mapping[str, str], list[tuple[str, str
     "a null that is a value changes beside another document": (
         {"a.yaml": config_map("a") + "---\n" + RELEASE % ""},
         {"a.yaml": config_map("a", x="1") + "---\n" + RELEASE % ", limits: null"},
-        [("a.yaml", "edit", "ConfigMap"), ("a.yaml", "edit", "example.net/Release")],
+        [("a.yaml", "edit", "ConfigMap"), ("a.yaml", "edit", "Release.example.net")],
     ),
     "one of two documents goes": (
         {"a.yaml": config_map("a") + "---\n" + config_map("b")},
