@@ -11,9 +11,9 @@ from typing import Final
 from gitops_ctl.api.names import GROUP
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, list_at, objects_at, text_at
-from gitops_ctl.sync.model import Entry
-from gitops_ctl.sync.order import BINDINGS, SERVICE_ACCOUNT, WORKLOADS, Deletion, list_holders
+from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, list_at, object_at, objects_at, text_at
+from gitops_ctl.sync.model import Entry, Stage
+from gitops_ctl.sync.order import BINDINGS, SERVICE_ACCOUNT, WORKLOADS, Deletion, list_holders, stage_of
 from gitops_ctl.sync.references import CONFIG_MAP, REFERABLE, SECRET, SERVICE, find_references
 from gitops_ctl.sync.remove import Remover
 from gitops_ctl.sync.successors import ROUTES
@@ -84,9 +84,14 @@ class Blockers:
             return
         needs = set(list_holders(user.id, plural=self._plural_of(user.id.group_kind)))
         try:
-            needs |= find_references(user.id, await self._read(user), strict=delay is not Delay.USED)
+            tree = await self._read(user)
+            needs |= find_references(user.id, tree, strict=delay is not Delay.USED)
+            if user.id.group_kind == SERVICE and delay is Delay.WAITING:
+                needs |= await self._find_backends(user.id.namespace, tree)
         except GitopsError as error:
-            await self._block_unknown(user.id.namespace, f"{user.id} cannot be read ({error.code.reason})")
+            # An extension API that is down must not stop the prune of every other kind (H19).
+            if stage_of(user.id.group_kind) is not Stage.CUSTOM:
+                await self._block_unknown(user.id.namespace, f"{user.id} cannot be read ({error.code.reason})")
         if user.id.group_kind == SERVICE_ACCOUNT and delay is not Delay.USED:
             account = f"{user.id.namespace}/{user.id.name}"
             needs |= {item for item, one in self._free.items() if one.view is not None and account in one.view.binds}
@@ -142,6 +147,19 @@ class Blockers:
             users = sorted((item, tree) for item, tree in live.items() if item not in known and _is_running(item, tree))
             await self.block_used((user for user in users if not _is_transient(user[1])), Delay.USED)
             await self.block_used((user for user in users if _is_transient(user[1])), Delay.DRAINING)
+
+    async def _find_backends(self, namespace: str, service: JsonObject) -> set[ObjectId]:
+        """Return the workloads whose Pods a Service selects, unless that Service is being deleted."""
+        selector, found = object_at(service, "spec", "selector"), set[ObjectId]()
+        if not selector or text_at(service, "metadata", "deletionTimestamp"):
+            return found
+        for item, deletion in self._free.items():
+            if item.namespace == namespace and item.group_kind in WORKLOADS:
+                tree = await self._read(deletion.entry)
+                labels = object_at(object_at(tree, "spec", "template") or tree, "metadata", "labels")
+                if all(labels.get(name) == value for name, value in selector.items()):
+                    found.add(item)
+        return found
 
     async def _block_unknown(self, namespace: str, why: str) -> None:
         usable = [item for item in self._free if item.group_kind in REFERABLE and item.namespace in ("", namespace)]

@@ -151,10 +151,8 @@ def explain_stop(state: DesiredState, *, held: Iterable[Held] = ()) -> str:
     faults = () if state.complete else (*state.held, *state.broken_files.values())
     errors = [one for one in faults if one.code is not ErrorCode.ENCRYPTED or state.unit_held]
     errors += [one for one in held if one.code is ErrorCode.RULE]
-    if not errors and (state.complete or faults):
-        return ""
-    where = f" ({errors[0].file})" if errors and errors[0].file else ""
-    return f"nothing is pruned while a document of the unit has an error{where}"
+    is_sound = not errors and (state.complete or faults)
+    return "" if is_sound else "nothing is pruned while a document of the unit has an error"
 
 
 def hidden_entries(state: DesiredState, entries: Mapping[ObjectId, Entry]) -> tuple[ObjectId, ...]:

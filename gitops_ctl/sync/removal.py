@@ -103,7 +103,7 @@ class Pruned:
 
     Attributes:
         deferred: objects whose deletion waits for another apply or deletion, with the reason.
-        draining: objects whose deletion waits for a user that should go by itself, with the reason.
+        draining: objects whose deletion waits for something outside the Sync, such as an old Pod, with the reason.
         terminating: deleted objects that are still there, with what they wait for; `stuck` are the overdue ones.
         has_users: some object stays because it is in use, which no informer reports the end of.
         dropped: entries that the inventory forgets.
@@ -231,7 +231,7 @@ async def remove_unlisted(removal: Removal, found: Iterable[Entry], *, memory: M
     pruned.stuck = frozenset(item for item, view in result.terminating.items() if removal.is_overdue(view))
     # Without the right to read them nothing is known of them, and nothing ever will be.
     unread = {item: refused[item] for item in fates.unknown if item in refused}
-    pruned.deferred |= {item: "it cannot be read at the moment" for item in fates.unknown if item not in unread}
+    pruned.draining |= {item: "it cannot be read at the moment" for item in fates.unknown if item not in unread}
     pruned.failed, pruned.forbidden = {**result.failed, **unread}, frozenset({*result.forbidden, *unread})
     pruned.dropped = (*fates.released, *result.gone)
     if not (fates.doomed or fates.terminating or fates.unknown):

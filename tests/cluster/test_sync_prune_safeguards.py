@@ -101,6 +101,19 @@ async def test_what_the_live_version_of_a_refused_update_uses_stays(site: Bench)
     await until_gone(site, "configmaps", "v1")
 
 
+async def test_a_workload_stays_while_the_service_that_selects_it_cannot_be_repointed(site: Bench) -> None:
+    def front(app: str, port: int) -> dict[str, Any]:
+        return manifest("Service", "front", spec={"selector": {"app": app}, "ports": [{"port": port}]})
+
+    await start(site, files(deployment("old"), deployment("unrelated"), front("old", 80)))
+    site.push(
+        files(deployment("new"), front("new", 70000)), delete=["Deployment-old.yaml", "Deployment-unrelated.yaml"]
+    )
+    await site.until_reason("ObjectsHeld")
+    assert await is_intact(site, "deployments", "old", **APPS)
+    assert not await is_intact(site, "deployments", "unrelated", **APPS)
+
+
 @pytest.mark.parametrize("user", ["declared", "foreign"])
 async def test_what_is_in_use_is_kept_unless_the_safeguard_is_skipped(site: Bench, user: str) -> None:
     web = deployment("web", config="shared")
