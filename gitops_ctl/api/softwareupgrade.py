@@ -126,6 +126,8 @@ class UpgradeStatus(Part):
     running_version: VersionText | None = None
     previous_version: VersionText | None = None
     validated_version: VersionText | None = None
+    stack_members: Annotated[tuple[Annotated[str, Field(max_length=128)], ...], Field(max_length=32)] = ()
+    """Chassis serial numbers of a stack before the upgrade. All must be back before the commit. Empty for one chassis."""
     individual_supervisor_install: bool | None = None
     primary_supervisor_install_requested: bool | None = None
     standby_supervisor_install_requested: bool | None = None

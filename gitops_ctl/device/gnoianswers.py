@@ -1,5 +1,6 @@
 """From the status of a gNOI call to an error or an outcome of ours (rollouts.md, section 13.4)."""
 
+import re
 from typing import Final
 
 import grpc
@@ -29,7 +30,8 @@ _PERMANENT: Final = frozenset(
 
 _DOWN: Final = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.CANCELLED)
 _RIGHTS: Final = (grpc.StatusCode.UNAUTHENTICATED, grpc.StatusCode.PERMISSION_DENIED)
-_UNPROVISIONED_WORDS: Final = ("not provisioned", "unprovisioned", "bootstrapping")
+_UNPROVISIONED: Final = re.compile(r"\bnot (?:yet |been )*provisioned|unprovisioned|bootstrapping", re.IGNORECASE)
+"""IOS-XE says "Device has not been provisioned", with or without a full stop."""
 
 
 class GnoiUnsupported(BlockedError):
@@ -89,4 +91,4 @@ def outcome_of_error(
 
 
 def _is_unprovisioned(details: str) -> bool:
-    return any(words in details.lower() for words in _UNPROVISIONED_WORDS)
+    return _UNPROVISIONED.search(details) is not None

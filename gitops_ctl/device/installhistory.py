@@ -16,7 +16,7 @@ from gitops_ctl.device.operationalxml import Reader, Trees, entries, optional, v
 
 LEEWAY: Final = timedelta(seconds=60)
 """Between two readings of two clocks."""
-_SUCCEEDED: Final = ("install-op-succ", "op-complete")
+_SUCCEEDED: Final = ("install-op-succ", "install-op-marked-succ")
 _VERSION: Final = "install-version-info"
 _IMAGE: Final = "install-pkg-img"
 
@@ -86,7 +86,7 @@ def _add(reader: Reader, row: etree._Element) -> Add | None:
     if begun is None or ended is None:
         reader.gap("an install of the history has no times")
         return None
-    succeeded = (optional(row, "op-status"), optional(row, "op-done")) == _SUCCEEDED
+    succeeded = optional(row, "op-status") in _SUCCEEDED and optional(row, "op-done") == "op-complete"
     return Add(_file_of(row), begun, ended, succeeded)
 
 

@@ -205,6 +205,8 @@ class InstallStream:
         self._phase = _Phase.ENDED
         await self._write(os_pb2.InstallRequest(transfer_end=os_pb2.TransferEnd()))
         self._completed = True
+        # Some IOS-XE releases give their verdict only after the half-close.
+        await within(self._call.done_writing(), seconds=STALL_S, clock=self._clock)
         return None
 
     async def _write(self, message: os_pb2.InstallRequest) -> None:

@@ -86,7 +86,7 @@ class NetconfSession:
         return await self._read(etree.Element(f"{BASE}get"), trees)
 
     async def get_config(self, store: str, *trees: etree._Element) -> Reply:
-        """Configuration of the datastore `running` or `startup`; all of it without filters.
+        """Configuration of the datastore `running` or `candidate`; all of it without filters.
 
         Raises:
             ReplyLost, Unavailable, NetconfRefused, AnswerUnusable: no data came.

@@ -110,6 +110,7 @@ class InstallState:
         mode: how it booted.
         supervisors: how many places software is installed at.
         partial: names of versions that not every supervisor lists.
+        members: chassis serial numbers; several for a stack or a StackWise Virtual pair.
     """
 
     running: str = ""
@@ -120,6 +121,7 @@ class InstallState:
     mode: Mode = Mode.UNKNOWN
     supervisors: int = 0
     partial: frozenset[str] = frozenset()
+    members: tuple[str, ...] = ()
 
     @property
     def everywhere(self) -> "InstallState":
@@ -153,7 +155,7 @@ def inventory_state(seen: Seen[InstallState], wanted: str) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Flash:
-    """The primary writable file system of one supervisor."""
+    """The file system that one supervisor or stack member installs to."""
 
     place: str
     total: int
@@ -162,7 +164,7 @@ class Flash:
 
 @dataclass(frozen=True, slots=True)
 class Platform:
-    """Serial number of the chassis (empty when not known), and the flash of each supervisor."""
+    """The serial number that identifies the device (empty when not known), and the flash of each supervisor."""
 
     serial: str = ""
     flash: tuple[Flash, ...] = ()
@@ -182,7 +184,6 @@ class Apps:
 
 @dataclass(frozen=True, slots=True)
 class SavedConfiguration:
-    """Whether what runs is what a reload brings back; `differences` are paths without values, a few of them."""
+    """Whether what runs is what a reload brings back."""
 
     saved: bool
-    differences: tuple[str, ...] = ()

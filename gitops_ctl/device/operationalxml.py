@@ -4,6 +4,7 @@ Pure.  A list entry without its key, or with a leaf that has no readable value, 
 Containers of neighbours may be absent, because a device leaves out what is empty; who needs a neighbour misses it then.
 """
 
+import re
 from collections.abc import Iterator
 from typing import Final, TypeAlias, TypeVar
 
@@ -18,6 +19,7 @@ from gitops_ctl.device.operational import (
     Mode,
     Neighbor,
     Platform,
+    SavedConfiguration,
     Seen,
     Surroundings,
     Version,
@@ -36,6 +38,8 @@ _VERSION_STATES: Final = {
     "invalid": VersionState.INVALID,
 }
 _RUNNING: Final = (VersionState.COMMITTED, VersionState.UNCOMMITTED)
+_MEMBER_FLASH: Final = re.compile(r"(?:boot)?flash(?:[-:][0-9]+)+:?")
+"""The flash of another stack member, such as `flash-2:`."""
 Trees: TypeAlias = tuple[etree._Element, ...]
 T = TypeVar("T", str, Mode)
 
@@ -168,6 +172,9 @@ def read_install(trees: Trees) -> Seen[InstallState]:
         reader.gap("install-oper-data has no location")
     if not places:
         return Seen(InstallState(), tuple(reader.gaps))
+    members = _list_serials(reader.container(trees, "device-hardware-oper", "device-hardware-data"))
+    if len(places) < len(members):
+        reader.gap(f"install-oper-data covers {len(places)} of {len(members)} stack members")
     running = _agreed(reader, "running version", [place.running for place in places], "")
     mode = _agreed(reader, "boot mode", [place.mode for place in places], Mode.UNKNOWN)
     listed = [{version.name for version in place.versions} for place in places]
@@ -185,20 +192,23 @@ def read_install(trees: Trees) -> Seen[InstallState]:
         mode=mode,
         supervisors=len(places),
         partial=frozenset().union(*listed) - everywhere,
+        members=members,
     )
     return Seen(state, tuple(reader.gaps))
 
 
 def _place(reader: Reader, entry: etree._Element) -> InstallState:
     of = _place_name(entry)
-    versions = [_version(reader, row, of) for row in entries(entry, "install-version-info")]
+    activity = reader.enum(
+        entry, "oper-state/sys-activity", of=of, known=("no-activity", "install-in-progress", "issu-in-progress")
+    )
+    versions = [
+        _version(reader, row, of, is_idle=activity == "no-activity") for row in entries(entry, "install-version-info")
+    ]
     known = tuple(version for version in versions if version is not None)
     running = [version for version in known if version.state in _RUNNING]
     if len(running) != 1:
         reader.gap(f"{of} names {len(running)} running versions")
-    activity = reader.enum(
-        entry, "oper-state/sys-activity", of=of, known=("no-activity", "install-in-progress", "issu-in-progress")
-    )
     timer = reader.enum(entry, "oper-state/auto-abort-timer/state", of=of, known=("inactive", "active"))
     mode = reader.enum(entry, "oper-state/boot-mode", of=of, known=("install", "bundle"))
     return InstallState(
@@ -211,7 +221,7 @@ def _place(reader: Reader, entry: etree._Element) -> InstallState:
     )
 
 
-def _version(reader: Reader, row: etree._Element, of: str) -> Version | None:
+def _version(reader: Reader, row: etree._Element, of: str, *, is_idle: bool) -> Version | None:
     base = reader.text(row, "version", of=f"a version of {of}")
     word = optional(row, "current").removeprefix("install-version-state-")
     if next(entries(row, "version-extension"), None) is None:
@@ -221,6 +231,10 @@ def _version(reader: Reader, row: etree._Element, of: str) -> Version | None:
     state = _VERSION_STATES.get(word)
     if state is None:
         reader.gap(f"the state of version {name} is {word[:60] or 'missing'}")
+    packages = {optional(package, "package-state") for package in entries(row, "install-package-state-info")}
+    if state is VersionState.PENDING and is_idle and packages == {"install-state-added"}:
+        # IOS-XE lists an added image as in-progress until it is activated; only its packages tell the two apart.
+        state = VersionState.ADDED
     return Version(name, state, optional(row, "src-filename")) if base and state is not None else None
 
 
@@ -230,68 +244,70 @@ def version_name(row: etree._Element) -> str:
     return base if not extension or base.endswith(f".{extension}") else f"{base}.{extension}"
 
 
-def read_platform(trees: Trees) -> Seen[Platform]:
-    """Serial number of the one chassis, and the flash of each supervisor."""
+def read_platform(trees: Trees, declared: str = "") -> Seen[Platform]:
+    """The serial number as `read_serial` chooses it, and the flash of each supervisor and stack member."""
     reader = Reader()
-    serial = _serial(reader, trees)
+    serial = _choose_serial(reader, trees, declared)
     software = reader.required(trees, "platform-software-oper", "cisco-platform-software")
-    flash = [
-        _flash(reader, place)
-        for place in entries(software, "q-filesystem")
-        if _is_supervisor(reader, place, of="a file system")
-    ]
-    if software is not None and not flash:
+    places = [place for place in entries(software, "q-filesystem") if _is_supervisor(reader, place, of="a file system")]
+    if software is not None and not places:
         reader.gap("cisco-platform-software has no file system")
-    return Seen(Platform(serial, tuple(item for item in flash if item is not None)), tuple(reader.gaps))
+    flash = tuple(item for place in places for item in _list_flash(reader, place))
+    return Seen(Platform(serial, flash), tuple(reader.gaps))
 
 
-def read_serial(trees: Trees) -> Seen[str]:
-    """Serial number of the one chassis."""
+def read_serial(trees: Trees, declared: str = "") -> Seen[str]:
+    """The serial number that identifies the device: the declared one if a chassis has it, else that of the first chassis.
+
+    Any member identifies a stack, because the active role and the order of the inventory can change with a reload.
+    """
     reader = Reader()
-    return Seen(_serial(reader, trees), tuple(reader.gaps))
+    return Seen(_choose_serial(reader, trees, declared), tuple(reader.gaps))
 
 
-def read_member_serials(trees: Trees) -> set[str]:
-    """Return the serial number of each chassis: several for a stack, none if the device shows no inventory."""
-    reader = Reader()
-    return _list_serials(reader, reader.required(trees, "device-hardware-oper", "device-hardware-data")) - {""}
-
-
-def _list_serials(reader: Reader, hardware: etree._Element | None) -> set[str]:
-    inventory = [item for part in entries(hardware, "device-hardware") for item in entries(part, "device-inventory")]
-    return {
-        reader.text(item, "serial-number", of="the chassis")
-        for item in inventory
-        if optional(item, "hw-type") == "hw-type-chassis"
-    }
-
-
-def _serial(reader: Reader, trees: Trees) -> str:
+def _choose_serial(reader: Reader, trees: Trees, declared: str) -> str:
     hardware = reader.required(trees, "device-hardware-oper", "device-hardware-data")
-    serials = _list_serials(reader, hardware)
-    if hardware is not None and len(serials) != 1:
-        reader.gap(f"the inventory has {len(serials)} chassis")
-    return serials.pop() if len(serials) == 1 else ""
+    serials = _list_serials(hardware)
+    if hardware is not None and not serials:
+        reader.gap("the inventory has no chassis with a serial-number")
+    return next((serial for serial in serials if serial.lower() == declared.lower()), serials[0] if serials else "")
 
 
-def _flash(reader: Reader, place: etree._Element) -> Flash | None:
+def _list_serials(hardware: etree._Element | None) -> tuple[str, ...]:
+    inventory = [item for part in entries(hardware, "device-hardware") for item in entries(part, "device-inventory")]
+    serials = {optional(item, "serial-number") for item in inventory if optional(item, "hw-type") == "hw-type-chassis"}
+    return tuple(sorted(serials - {""}))
+
+
+def _list_flash(reader: Reader, place: etree._Element) -> Iterator[Flash]:
+    """The primary file system of a location, and those of other stack members that are mounted there."""
     of = _place_name(place)
-    primary = [
-        part
-        for part in entries(place, "partitions")
-        if optional(part, "is-primary") == "true" and optional(part, "is-writable") == "true"
-    ]
-    if len(primary) != 1:
+    writable = [part for part in entries(place, "partitions") if optional(part, "is-writable") == "true"]
+    of_members = [part for part in writable if _MEMBER_FLASH.fullmatch(optional(part, "name"))]
+    primary = [part for part in writable if optional(part, "is-primary") == "true" and part not in of_members]
+    if len(primary) > 1 or not (primary or of_members):
         reader.gap(f"{of} has {len(primary)} primary writable file systems")
-        return None
-    # The model gives kilobytes.
-    total, used = (reader.number(primary[0], leaf, of=of) for leaf in ("total-size", "used-size"))
-    if total is None or used is None:
-        return None
-    if used > total:
-        reader.gap(f"{of} uses more flash than it has")
-        return None
-    return Flash(of, total * 1024, (total - used) * 1024)
+        return
+    for part in (*primary, *of_members):
+        name = of if part in primary else optional(part, "name").rstrip(":")
+        # The model gives kilobytes.
+        total, used = (reader.number(part, leaf, of=name) for leaf in ("total-size", "used-size"))
+        if total is None or used is None:
+            continue
+        if used > total:
+            reader.gap(f"{name} uses more flash than it has")
+        else:
+            yield Flash(name, total * 1024, (total - used) * 1024)
+
+
+def read_saved(trees: Trees) -> Seen[SavedConfiguration]:
+    """The flag behind the "save?" question of a reload; IOS-XE offers no startup datastore to compare with."""
+    reader = Reader()
+    hardware = reader.required(trees, "device-hardware-oper", "device-hardware-data")
+    unsaved = "" if hardware is None else optional(hardware, "device-hardware/device-system-data/unsaved-config")
+    if hardware is not None and unsaved not in ("true", "false"):
+        reader.gap("device-system-data has no unsaved-config")
+    return Seen(SavedConfiguration(saved=unsaved == "false"), tuple(reader.gaps))
 
 
 def read_apps(operational: Trees, configuration: Trees) -> Seen[Apps]:

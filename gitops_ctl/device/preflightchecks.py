@@ -10,9 +10,13 @@ from enum import StrEnum
 from typing import Final
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.device.operational import InstallState, Mode, Platform, SavedConfiguration, Seen
+from gitops_ctl.device.operational import InstallState, Mode, Platform, SavedConfiguration, Seen, VersionState
+from gitops_ctl.fleet.releases import find_release_problem
 
 _LONGEST: Final = 256
+_FLASH_PERCENT: Final = 201
+"""Of the image size: an install keeps the image and unpacks it into packages that are slightly larger."""
+_UNSAVED: Final = "the running configuration is not saved, and a reload would lose it: run `write memory` on the device"
 
 
 class Status(StrEnum):
@@ -53,18 +57,26 @@ def netconf(error: GitopsError | None) -> Check:
     return _not("Netconf", "NetconfUnavailable", f"{error.reason}: {error.message}")
 
 
-def flash_space(platform: Seen[Platform], install: Seen[InstallState], *, needed: int) -> Check:
-    """Whether every supervisor has `needed` bytes free; all supervisors have to be seen."""
+def flash_space(platform: Seen[Platform], install: Seen[InstallState], *, needed: int, target: str = "") -> Check:
+    """Whether every supervisor and stack member can install an image of `needed` bytes; all of them have to be seen."""
     name, reason = "FlashSpace", "FlashSpaceInsufficient"
-    seen, expected = platform.value.flash, install.value.supervisors
-    short = [flash for flash in seen if flash.free < needed]
+    if install.complete and install.value.everywhere.holds(target, states=(VersionState.ADDED, VersionState.COMMITTED)):
+        return Check(name, Status.PASS, message=f"{target} is installed already")
+    seen, expected, required = platform.value.flash, install.value.supervisors, needed * _FLASH_PERCENT // 100
+    short = [flash for flash in seen if flash.free < required]
     if short:
         told = ", ".join(f"{flash.place} has {flash.free} bytes free" for flash in short)
-        return _not(name, reason, f"{told}, the image needs {needed}")
-    if not platform.complete or not seen or len(seen) != expected:
+        return _not(name, reason, f"image and packages need {required} bytes; try `install remove inactive`: {told}")
+    if not platform.complete or not 0 < expected <= len(seen):
         why = platform.why or f"the flash of {len(seen)} of {expected or '?'} supervisors is known"
         return _not(name, reason, why, unknown=True)
-    return Check(name, Status.PASS, message=f"{min(flash.free for flash in seen)} bytes free, {needed} needed")
+    return Check(name, Status.PASS, message=f"{min(flash.free for flash in seen)} bytes free, {required} needed")
+
+
+def check_releases(*, running: str, target: str) -> Check | None:
+    """Return a failed InstallMode check if the install model of either release is too old to prove an outcome."""
+    problem = find_release_problem(running) or find_release_problem(target)
+    return _not("InstallMode", "ReleaseUnsupported", problem) if problem else None
 
 
 def install_mode(install: Seen[InstallState]) -> Check:
@@ -92,7 +104,7 @@ def quiescence_problem(install: Seen[InstallState], *, verified: str) -> str:
         (bool(state.running) and not state.committed, f"the running version {state.running} is not committed"),
         (not install.complete, install.why),
         (not state.running, "the running version is not known"),
-        (not _same_version(state.running, verified), f"install-oper runs {state.running}, OS.Verify says {verified}"),
+        (not is_same_version(state.running, verified), f"install-oper runs {state.running}, OS.Verify says {verified}"),
     )
     return next((why for applies, why in known if applies), "")
 
@@ -110,14 +122,14 @@ def saved_configuration(saved: Seen[SavedConfiguration], *, block: bool) -> Chec
     name, reason = "SavedConfiguration", "UnsavedConfiguration"
     if saved.complete and saved.value.saved:
         return Check(name, Status.PASS)
-    places = ", ".join(saved.value.differences)
-    message = f"running and startup differ at {places}" if places else saved.why
+    message = saved.why or _UNSAVED
     if not block:
         return Check(name, Status.WARN, reason, message[:_LONGEST])
     return _not(name, reason, message, unknown=not saved.complete)
 
 
-def _same_version(one: str, other: str) -> bool:
+def is_same_version(one: str, other: str) -> bool:
+    """Return True if both name one version; OS.Verify and install-oper may give it in different lengths."""
     return one == other or one.startswith(f"{other}.") or other.startswith(f"{one}.")
 
 

@@ -9,7 +9,6 @@ from typing import Final, TypeVar
 
 from lxml import etree
 
-from gitops_ctl.device import configurations
 from gitops_ctl.device.installhistory import InstallHistory, read_history
 from gitops_ctl.device.netconf import AnswerUnusable, NetconfRefused, NetconfSession, Reply
 from gitops_ctl.device.operational import Apps, InstallState, Platform, SavedConfiguration, Seen, Surroundings
@@ -18,8 +17,8 @@ from gitops_ctl.device.operationalxml import (
     Trees,
     read_apps,
     read_install,
-    read_member_serials,
     read_platform,
+    read_saved,
     read_serial,
     read_surroundings,
 )
@@ -32,7 +31,8 @@ _FILTERS: Final = {
     "</cdp-neighbor-detail></cdp-neighbor-details>",
     "lldp-oper": "<lldp-entries{ns}><lldp-intf-details><if-name/><lldp-neighbor-details/></lldp-intf-details></lldp-entries>",
     "install-oper": "<install-oper-data{ns}><install-location-information><fru/><slot/><bay/><chassis/>"
-    "<install-version-info><version/><version-extension/><current/><src-filename/></install-version-info>"
+    "<install-version-info><version/><version-extension/><current/><src-filename/><install-package-state-info>"
+    "<package-type/><pkg-dir/><pkg-name/><package-state/></install-package-state-info></install-version-info>"
     "<oper-state/></install-location-information></install-oper-data>",
     "platform-software-oper": "<cisco-platform-software{ns}><q-filesystem><fru/><slot/><bay/><chassis/>"
     "<partitions><name/><total-size/><used-size/><is-primary/><is-writable/></partitions></q-filesystem>"
@@ -42,11 +42,15 @@ _FILTERS: Final = {
     "app-hosting-oper": "<app-hosting-oper-data{ns}/>",
     "app-hosting-cfg": "<app-hosting-cfg-data{ns}/>",
 }
+_UNSAVED: Final = (
+    "<device-hardware-data{ns}><device-hardware><device-system-data><unsaved-config/></device-system-data>"
+    "</device-hardware></device-hardware-data>"
+)
 _HISTORY: Final = (
     (
         "install-oper",
         "<install-oper-data{ns}><install-location-information><fru/><slot/><bay/><chassis/><install-version-info><version/>"
-        "<version-extension/><src-filename/><install-package-state-info><package-type/><pkg-name/>"
+        "<version-extension/><src-filename/><install-package-state-info><package-type/><pkg-dir/><pkg-name/>"
         "</install-package-state-info></install-version-info></install-location-information><install-oper-hist><op-uuid/>"
         "<op-status/><op-done/><start-time/><end-time/><add-param><dest-filename/></add-param></install-oper-hist>"
         "</install-oper-data>",
@@ -66,8 +70,8 @@ async def surroundings(session: NetconfSession) -> Seen[Surroundings]:
 
 
 async def install_state(session: NetconfSession) -> Seen[InstallState]:
-    """What the install manager says now."""
-    trees, refused = await _trees(session.get(*_filters("install-oper")))
+    """What the install manager says now, and which stack members are present."""
+    trees, refused = await _trees(session.get(*_filters("install-oper", "device-hardware-oper")))
     return _with(read_install(trees), refused)
 
 
@@ -78,22 +82,16 @@ async def install_history(session: NetconfSession) -> Seen[InstallHistory]:
     return _with(read_history(trees), refused)
 
 
-async def platform(session: NetconfSession) -> Seen[Platform]:
-    """Serial number and flash."""
+async def platform(session: NetconfSession, declared: str = "") -> Seen[Platform]:
+    """The serial number as `serial` chooses it, and flash."""
     trees, refused = await _trees(session.get(*_filters("device-hardware-oper", "platform-software-oper")))
-    return _with(read_platform(trees), refused)
+    return _with(read_platform(trees, declared), refused)
 
 
-async def serial(session: NetconfSession) -> Seen[str]:
-    """Serial number of the chassis."""
+async def serial(session: NetconfSession, declared: str = "") -> Seen[str]:
+    """Serial number of the chassis; of a stack, that of the declared member if it is present."""
     trees, refused = await _trees(session.get(*_filters("device-hardware-oper")))
-    return _with(read_serial(trees), refused)
-
-
-async def list_member_serials(session: NetconfSession) -> set[str]:
-    """Return the serial number of each chassis, or none if the device has no hardware inventory."""
-    trees, _ = await _trees(session.get(*_filters("device-hardware-oper")))
-    return read_member_serials(trees)
+    return _with(read_serial(trees, declared), refused)
 
 
 async def apps(session: NetconfSession) -> Seen[Apps]:
@@ -104,18 +102,9 @@ async def apps(session: NetconfSession) -> Seen[Apps]:
 
 
 async def saved_configuration(session: NetconfSession) -> Seen[SavedConfiguration]:
-    """Whether running and startup are equal; one that cannot be read is a gap, and counts as not saved."""
-    running, refused = await _trees(session.get_config("running"))
-    startup, refused_too = await _trees(session.get_config("startup"))
-    if refused or refused_too:
-        store = "running" if refused else "startup"
-        return Seen(
-            SavedConfiguration(saved=False), (f"the {store} datastore cannot be read: {refused or refused_too}",)
-        )
-    if not running:
-        return Seen(SavedConfiguration(saved=False), ("the running datastore is empty",))
-    differences = configurations.differences(running, startup)
-    return Seen(SavedConfiguration(not differences, differences))
+    """Whether the running configuration is saved; a flag that cannot be read is a gap, and counts as not saved."""
+    trees, refused = await _trees(session.get(_filter("device-hardware-oper", _UNSAVED)))
+    return _with(read_saved(trees), refused)
 
 
 def _filters(*models: str) -> list[etree._Element]:

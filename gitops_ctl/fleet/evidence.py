@@ -64,7 +64,10 @@ class Sample:
 
 @dataclass(frozen=True, slots=True)
 class Rules:
-    """`health.network` of a plan; without a list, a rule about interfaces or neighbours is about all that were seen."""
+    """`health.network` of a plan; without a list, a rule about interfaces or neighbours is about all that were seen.
+
+    Such a rule fails when none was seen.
+    """
 
     require_complete: bool = True
     required_interfaces: tuple[str, ...] = ()
@@ -228,6 +231,8 @@ def _interface_reasons(sample: Sample, rules: Rules) -> Iterator[str]:
         yield "InterfaceEvidenceMissing"
         return
     judged = [found[name] for name in rules.required_interfaces] or list(sample.interfaces)
+    if not judged and (rules.interfaces_up or rules.minimum_headroom is not None):
+        yield "InterfaceEvidenceMissing"
     if rules.interfaces_up and not all(item.oper_up for item in judged):
         yield "InterfaceDown"
     if rules.minimum_headroom is None:
@@ -243,7 +248,7 @@ def _neighbor_reasons(sample: Sample, rules: Rules) -> Iterator[str]:
     matches = [
         [item for item in sample.neighbors if name in (item.id, item.identity)] for name in rules.required_neighbors
     ]
-    if not all(matches):
+    if not all(matches) or (rules.neighbors_full and not sample.neighbors):
         yield "AlternatePathUnavailable"
     if any(len(found) > 1 for found in matches):
         yield "EvidenceAmbiguous"

@@ -47,7 +47,7 @@ def pieces(package: Package) -> list[os_pb2.InstallRequest]:
 
 
 async def talk(switch: Switch, *steps: Any) -> tuple[list[str], grpc.StatusCode]:
-    """Answers to what was written, and the status.  A step is a message, `wait` for an answer, or `close`."""
+    """Answers to what was written, and the status.  A step is a message, `wait` for an answer, or `close`; END closes too."""
     async with channel(switch) as connection:
         call = os_pb2_grpc.OSStub(connection).Install()
         answers: list[str] = []
@@ -69,6 +69,8 @@ async def talk(switch: Switch, *steps: Any) -> tuple[list[str], grpc.StatusCode]
                 await call.done_writing()
             else:
                 await call.write(step)
+                if step is END:
+                    await call.done_writing()
         while not call.done():
             await answered()
         return answers, await call.code()

@@ -7,7 +7,7 @@ import pytest
 
 from gitops_ctl.device import preflightchecks as checks
 from gitops_ctl.device import reads
-from gitops_ctl.device.netconf import NetconfClient
+from gitops_ctl.device.netconf import NetconfClient, NetconfRefused
 from gitops_ctl.device.networksample import Collector, Look, sample_of
 from gitops_ctl.device.operational import Mode, VersionState
 from gitops_ctl.local.simulators.iosxe.state import activate, new_device
@@ -111,12 +111,10 @@ async def preflight(session, *, block: bool = True):
     )
 
 
-@pytest.mark.parametrize("block", [True, False])
-async def test_a_startup_datastore_that_cannot_be_read_counts_as_unsaved(device, session, block):
-    device.fault("error", on="startup", errors=[{"tag": "operation-not-supported", "message": "no startup here"}])
-    (check,) = [check for check in await preflight(session, block=block) if check.status is not checks.Status.PASS]
-    assert (check.reason, check.blocks) == ("UnsavedConfiguration", block)
-    assert "no startup here" in check.message
+async def test_the_device_has_no_startup_datastore(session):
+    assert not session.offers("urn:ietf:params:netconf:capability:startup:1.0")
+    with pytest.raises(NetconfRefused):
+        await session.get_config("startup")
 
 
 async def test_applications_of_either_kind_are_in_the_way(device, session):

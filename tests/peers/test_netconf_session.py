@@ -284,7 +284,7 @@ async def test_no_log_of_ours_or_of_the_libraries_holds_what_was_sent_or_read(tm
     caplog.set_level(logging.DEBUG)
     with PasswordServer(file, password="Hunter2Hunter2") as server:
         async with client.session(server.endpoint(password="Hunter2Hunter2")) as session:
-            assert "/native" in (await reads.saved_configuration(session)).value.differences[0]
+            assert (await session.get_config("running")).data[0].findtext("{n}secret") == "Hunter3Hunter3"
     assert "Hunter" not in caplog.text
 
 

@@ -23,7 +23,7 @@ from gitops_ctl.device.worker.history import history_problem
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, MARKERS, claim_of, key_of
 from gitops_ctl.device.worker.leafwork import Work
 from gitops_ctl.device.worker.looking import Look, apps_of, look, saved_of, standby_problem
-from gitops_ctl.device.worker.observing import third_version_problem
+from gitops_ctl.device.worker.observing import MEMBER_MISSING, find_missing_members, third_version_problem
 from gitops_ctl.fleet.device import Device
 from gitops_ctl.fleet.evidence import is_authority_current
 from gitops_ctl.fleet.gate import Gate, bindings_of, gate_of
@@ -44,6 +44,8 @@ class Denial:
     is_final: bool = False
     begins_again: bool = False
     """Nothing is claimed, and what the leaf began with is not so any more: it is to be looked at anew."""
+    is_timed: bool = True
+    """The upgrade fails when this lasts for `installTimeoutSeconds`; False for a wait that has another end."""
 
 
 async def early_denial(work: Work, stage: str) -> Denial | None:
@@ -61,7 +63,9 @@ async def denial(work: Work, stage: str) -> Denial | None:
     """
     await _refresh(work)
     if not work.gate.may_claim:
-        return Denial("ClaimNotAllowed", work.gate.message or f"the gate says {work.gate.effective_state}")
+        return Denial(
+            "ClaimNotAllowed", work.gate.message or f"the gate says {work.gate.effective_state}", is_timed=False
+        )
     return await _first(work, stage, (*_EARLY, _quiescent))
 
 
@@ -179,7 +183,8 @@ def _stages_of(leaf: Leaf) -> tuple[str, ...]:
 
 async def _journal(work: Work, _stage: str) -> Denial | None:
     why = _history_problem(work, work.device)
-    return Denial("ClaimHistoryLost", why) if why else None
+    # Giving up would release a device that may have a request nobody remembers; only an attestation or a cancel ends this.
+    return Denial("ClaimHistoryLost", why, is_timed=False) if why else None
 
 
 def _history_problem(work: Work, device: Device | None) -> str:
@@ -193,7 +198,8 @@ async def _window(work: Work, stage: str) -> Denial | None:
     if not (is_first or is_late_back or stage in _WINDOWED):
         return None
     why, is_final = window_problem(work.leaf, work.now)
-    return Denial("MaintenanceWindowClosed" if is_final else "MaintenanceWindowNotOpen", why, is_final) if why else None
+    reason = "MaintenanceWindowClosed" if is_final else "MaintenanceWindowNotOpen"
+    return Denial(reason, why, is_final, is_timed=False) if why else None
 
 
 async def _room(work: Work, stage: str) -> Denial | None:
@@ -294,8 +300,13 @@ async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denia
     assert seen.verified is not None
     if why := _standby_unfit(work.leaf, stage, seen.verified.standby):
         return Denial("StandbyUnavailable", why)
+    if why := find_missing_members(work.leaf, seen.install.value):
+        return Denial(MEMBER_MISSING, why)
     if not is_first and stage not in ACTIVATIONS:
         return None
+    validated = text_at(work.leaf.status, "validatedVersion")
+    if stage in ACTIVATIONS and validated in seen.install.value.partial:
+        return Denial("InstallNotConverged", f"not every supervisor or stack member lists {validated}")
     try:
         saved = await saved_of(work.ports, work.access)
     except GitopsError as error:

@@ -5,7 +5,9 @@ A deadline that has not begun is None.  They are counted by the wall clock, beca
 
 from datetime import datetime, timedelta
 
-from gitops_ctl.core.jsonvalue import int_at, object_at
+from gitops_ctl.core.conditions import condition_of
+from gitops_ctl.core.jsonvalue import int_at, object_at, text_at
+from gitops_ctl.device.worker.leafstatus import CLAIM_BLOCKED
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.fleet.trees import moment_at
 
@@ -18,7 +20,17 @@ def readiness_deadline(leaf: Leaf) -> datetime | None:
 
     Nothing gets ready while the gate is closed, as in a pause: the time begins again with what the worker last published of it.
     """
-    begin = moment_at(leaf.status, "startTime")
+    return _after_gate_opened(leaf, moment_at(leaf.status, "startTime"))
+
+
+def blocked_deadline(leaf: Leaf) -> datetime | None:
+    """Until when the next claim may stay blocked; a pause restarts the time as it does for `readiness_deadline`."""
+    blocked = condition_of(leaf.status, CLAIM_BLOCKED) or {}
+    is_blocked = text_at(blocked, "status") == "True"
+    return _after_gate_opened(leaf, moment_at(blocked, "lastTransitionTime") if is_blocked else None)
+
+
+def _after_gate_opened(leaf: Leaf, begin: datetime | None) -> datetime | None:
     if begin is None:
         return None
     opened = leaf.worker_control.updated_at if leaf.worker_control is not None else None

@@ -60,11 +60,12 @@ _SETTLING = {
     "PrimaryActivation": Step.SETTLE_ACTIVATION,
     "RollbackActivation": Step.SETTLE_ROLLBACK,
 }
-_RECORDED = {
+RECORDED = {
     "PrimaryInstall": "primarySupervisorInstalled",
     "StandbyInstall": "standbySupervisorInstalled",
     "StandbyActivation": "standbySupervisorActivated",
 }
+"""The status field that records the success of a stage."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,7 +93,7 @@ def next_step(leaf: Leaf, gate: Gate, *, unsent: bool = False) -> Next:
         is_forgotten = leaf.is_given_back and leaf.has_unresolved_claim and leaf.recovery is None
         return Next(Step.GIVE_UP, reason="CampaignCancelled") if is_forgotten else Next(Step.WAIT)
     stage = last_stage(leaf)
-    is_open = bool(stage) and not bool_at(leaf.status, _RECORDED.get(stage, ""))
+    is_open = bool(stage) and not bool_at(leaf.status, RECORDED.get(stage, ""))
     if is_open and not unsent:
         return Next(_SETTLING[stage], stage)
     if is_open:

@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, condition_of, cut, merge_conditions
+from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, condition_of, cut, is_true, merge_conditions
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at, text_at
 from gitops_ctl.core.moment import to_rfc3339
 from gitops_ctl.device.journalrecords import Claim, ClaimKey
@@ -45,6 +45,8 @@ INSTALL_STAGES: Final = ("PrimaryInstall", "StandbyInstall")
 """Stages of which each adds the package on one supervisor."""
 PRESENT_BEFORE: Final = "PresentBefore"
 """Of the condition Transferred: the device took no byte, because it had a package of that version."""
+CLAIM_BLOCKED: Final = "ClaimBlocked"
+"""Condition that is True while the next claim is denied; its transition time starts the deadline of that wait."""
 _CLAIM_MEMBERS: Final = ("stage", "reservationID", "policyEpoch", "controlRevision", "claimedAt")
 _LONGEST_MESSAGE: Final = 256
 
@@ -104,6 +106,19 @@ def told(leaf: Leaf, reason: str, message: str, *, now: datetime) -> Members:
     return {"message": text, **conditions(leaf, Condition("Ready", "False", reason, text), now=now)}
 
 
+def report_denial(leaf: Leaf, reason: str, message: str, *, is_timed: bool, now: datetime) -> Members:
+    """As `told`, for a denied claim; starts the deadline of the wait, or stops it for a wait that has another end."""
+    if not told(leaf, reason, message, now=now) and is_true(leaf.status, CLAIM_BLOCKED) == is_timed:
+        return {}
+    text = cut(message, limit=MESSAGE_LIMIT)
+    blocked = [Condition(CLAIM_BLOCKED, "True", reason, text)] if is_timed else _unblock(leaf, reason)
+    return {"message": text, **conditions(leaf, Condition("Ready", "False", reason, text), *blocked, now=now)}
+
+
+def _unblock(leaf: Leaf, reason: str) -> list[Condition]:
+    return [Condition(CLAIM_BLOCKED, "False", reason, "")] if is_true(leaf.status, CLAIM_BLOCKED) else []
+
+
 def claim_of(leaf: Leaf, stage: str, *, claimed_at: str) -> Claim:
     """The claim as the journal records it."""
     admission = leaf.admission
@@ -126,7 +141,8 @@ def key_of(leaf: Leaf, stage: str) -> ClaimKey:
 def claimed(leaf: Leaf, claim: Claim, *, now: datetime) -> Members:
     """The claim, its at-most-once marker, its phase and the times that begin with it; nothing is waited for any more."""
     stage = claim.key.stage
-    goes_on = conditions(leaf, Condition("Ready", "False", "Progressing", f"{stage} is claimed"), now=now)
+    ready = Condition("Ready", "False", "Progressing", f"{stage} is claimed")
+    goes_on = conditions(leaf, ready, *_unblock(leaf, "Progressing"), now=now)
     return {"phase": _PHASES[stage], "message": "", **goes_on, **with_claims(leaf, (claim,))}
 
 

@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Conflict
 from gitops_ctl.device.journal import JournalUnavailable
 from gitops_ctl.device.journalrecords import Claim, ClaimKey
 from gitops_ctl.device.worker import leafstatus, preparing, sending, settling, starting
-from gitops_ctl.device.worker.claims import forgotten, forgotten_commit, is_given_up, is_unsent
+from gitops_ctl.device.worker.claims import Denial, forgotten, forgotten_commit, is_given_up, is_unsent
 from gitops_ctl.device.worker.deadlines import activation_deadline, is_over
 from gitops_ctl.device.worker.decision import Next, Step, next_step
 from gitops_ctl.device.worker.gatepass import pass_gate
@@ -108,7 +108,7 @@ async def _carried_out(work: Work, what: Next) -> float | None:
         return await _PLAIN[what.step](work)
     match what.step:
         case Step.WAIT:
-            return work.ports.poll_s
+            return await _wait_for_gate(work)
         case Step.CLAIM:
             return await sending.send(work, what.stage)
         case Step.SETTLE_INSTALL:
@@ -117,6 +117,15 @@ async def _carried_out(work: Work, what: Next) -> float | None:
             return await settling.give_up(work, what.reason)
     await _done(work)
     return None
+
+
+async def _wait_for_gate(work: Work) -> float:
+    """A pause or halt lasts until somebody ends it. A binding that fails between two claims may never recover, so it is timed."""
+    leaf, gate = work.leaf, work.gate
+    is_paused = leaf.is_halted or (leaf.manager_control is not None and leaf.manager_control.pause)
+    if gate.may_progress and gate.message and not is_paused:
+        return await sending.handle_denial(work, Denial("ClaimNotAllowed", gate.message))
+    return work.ports.poll_s
 
 
 async def _settle_activation(work: Work) -> float:
@@ -182,7 +191,12 @@ def _restored(work: Work) -> leafstatus.Members:
 async def _done(work: Work) -> None:
     """The outcome is known for good: the claims are history, and the device may be changed by others."""
     work.sights.pop(work.leaf.uid, None)
-    await _settle_journal(work.ports, work.leaf)
+    try:
+        await _settle_journal(work.ports, work.leaf)
+    except JournalUnavailable:
+        # A full disk must not keep the device in maintenance; the journal is settled once it can be written.
+        await work.access.maintenance.let_go(work.leaf)
+        raise
     await work.access.maintenance.let_go(work.leaf)
 
 

@@ -84,7 +84,9 @@ async def netconf_of(ports: LeafPorts, access: Access) -> AsyncIterator[NetconfS
     if access.netconf is None:
         raise BlockedError(f"no NETCONF session can be made: {access.problem}", code=ErrorCode.NETCONF_UNAVAILABLE)
     async with ports.netconf.session(access.netconf) as session:
-        require_chassis(await reads.serial(session), expected=access.chassis, subject=access.netconf.name)
+        require_chassis(
+            await reads.serial(session, access.chassis), expected=access.chassis, subject=access.netconf.name
+        )
         yield session
 
 
@@ -119,10 +121,13 @@ def standby_problem(standby: Standby) -> str:
     return "" if is_ready else f"the standby supervisor is {standby.state.value}"
 
 
-async def device_checks(ports: LeafPorts, access: Access, *, image_bytes: int | None) -> tuple[Look, tuple[Check, ...]]:
+async def device_checks(
+    ports: LeafPorts, access: Access, *, target: str, image_bytes: int | None
+) -> tuple[Look, tuple[Check, ...]]:
     """The checks of 9.4 that the device answers.
 
     Args:
+        target: the version to upgrade to.
         image_bytes: that have to fit into its flash; None: nothing is installed, or the size is not known.
 
     Raises:
@@ -138,12 +143,13 @@ async def device_checks(ports: LeafPorts, access: Access, *, image_bytes: int | 
     checks = [
         preflightchecks.netconf(None),
         imagechecks.gnoi(None, running=verified.version),
-        preflightchecks.install_mode(install),
+        preflightchecks.check_releases(running=verified.version, target=target)
+        or preflightchecks.install_mode(install),
         preflightchecks.quiescent(install, verified=verified.version),
         preflightchecks.saved_configuration(saved, block=ports.unsaved_blocks),
     ]
     if image_bytes is not None:
-        checks.append(preflightchecks.flash_space(platform, install, needed=image_bytes))
+        checks.append(preflightchecks.flash_space(platform, install, needed=image_bytes, target=target))
     return Look(verified, install), tuple(checks)
 
 

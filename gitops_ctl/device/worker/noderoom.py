@@ -124,8 +124,9 @@ class NodeUnit:
 
     async def _read(self, material: Material) -> NodeLook:
         endpoint = usable(material, subject=str(self.place.key))
+        declared = self.place.device.physical_identity if self.place.device is not None else ""
         async with self.place.turn, self._netconf.session(endpoint) as session:
-            platform = await reads.platform(session)
+            platform = await reads.platform(session, declared)
             install = await reads.install_state(session)
             apps = await reads.apps(session)
         return NodeLook(platform, install, apps)

@@ -5,20 +5,22 @@ is not proven ends the leaf without proof, and looking goes on.
 """
 
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Final, TypeAlias
 
-from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.jsonvalue import int_at, object_at, text_at
+from gitops_ctl.core.conditions import condition_of, listed
+from gitops_ctl.core.jsonvalue import bool_at, int_at, object_at, text_at
 from gitops_ctl.device.installcommit import CommitNeed, commit_need
 from gitops_ctl.device.installhistory import unproven_add
-from gitops_ctl.device.operational import inventory_state
+from gitops_ctl.device.operational import InstallState, inventory_state
+from gitops_ctl.device.preflightchecks import is_same_version
 from gitops_ctl.device.worker.deadlines import activation_deadline, install_deadline, is_over, rollback_deadline
-from gitops_ctl.device.worker.decision import NO_REBOOT
-from gitops_ctl.device.worker.leafstatus import INSTALL_STAGES
+from gitops_ctl.device.worker.decision import NO_REBOOT, RECORDED
+from gitops_ctl.device.worker.leafstatus import INSTALL_STAGES, last_stage
 from gitops_ctl.device.worker.looking import Look
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.fleet.receipt import matches_target
+from gitops_ctl.fleet.trees import strings_at
 
 REACHABLE: Final = "DeviceReachable"
 """Condition of a leaf; False from the moment at which the device was seen away after an activation."""
@@ -26,6 +28,9 @@ COMMIT_ACCEPTED: Final = "CommitAccepted"
 """Condition of a leaf whose install commit the device refused or did not answer."""
 INSTALL_UNKNOWN: Final = "InstallOutcomeUnknown"
 """Why a leaf failed whose install nobody can tell the outcome of."""
+MEMBER_MISSING: Final = "StackMemberMissing"
+_INSTALL_AFTERMATH: Final = timedelta(hours=24)
+"""After its deadline, how long an install without an answer may still be at work on the device."""
 _ABSENT: Final = frozenset({"Absent", "Present", "Invalid"})
 """Words of the inventory for a version that no install has added."""
 _BY_HAND: Final = "`install commit` by hand before the auto-abort timer ends avoids the reload"
@@ -157,12 +162,25 @@ def judge_activation(leaf: Leaf, look: Look, terms: Terms) -> Judgement:
             return End("RebootTimeout", "RebootTimeout", f"the device is not back: {look.why}")
         return Wait(look.why, away=look.is_away)
     running, previous = look.running, text_at(leaf.status, "previousVersion")
-    if matches_target(running, leaf.target_version):
+    if _runs(look, leaf.target_version):
         return _on_target(leaf, look, over=over, may_commit=terms.may_commit)
-    if running == previous or not previous:
+    if not previous or is_same_version(running, previous):
         # A restored cluster may not know it any more: then whatever runs may be the version that the switch is about to leave.
         return _on_previous(leaf, look, over=over, is_still=look.still_s >= terms.still_s)
     return _on_another(leaf, look, previous, over=over)
+
+
+def _runs(look: Look, version: str) -> bool:
+    """Return True if the version runs. A shorter name from OS.Verify must not be taken for a third version and rolled back."""
+    listed_name = look.install.value.running
+    name = listed_name if matches_target(listed_name, look.running) else look.running
+    return matches_target(name, version)
+
+
+def find_missing_members(leaf: Leaf, install: InstallState) -> str:
+    """Return a message that names the stack members that have left since the upgrade began, or an empty string."""
+    missing = sorted(set(strings_at(leaf.status, "stackMembers")) - set(install.members))
+    return f"the stack lacks member {listed(missing)}" if missing else ""
 
 
 def _on_another(leaf: Leaf, look: Look, previous: str, *, over: bool) -> Judgement:
@@ -182,7 +200,7 @@ def third_version_problem(look: Look) -> str:
     state = look.install.value
     if look.verified is None or not look.install.complete:
         return look.unrest or "the device cannot be read"
-    if not (matches_target(state.running, look.running) or matches_target(look.running, state.running)):
+    if not is_same_version(state.running, look.running):
         return f"install-oper runs {state.running or '?'}, OS.Verify says {look.running}"
     if state.operation:
         return "an install operation is in progress"
@@ -225,7 +243,7 @@ def judge_rollback(leaf: Leaf, look: Look, *, now: datetime, may_commit: bool) -
     if look.verified is None:
         late = f"the device is not back: {look.why}"
         return _unclear("RollbackTimeout", late) if over else Wait(look.why, away=look.is_away)
-    if not matches_target(look.running, previous):
+    if not _runs(look, previous):
         why = f"{look.running} runs, not {previous}" if previous else f"{look.running} runs; {_LOST}"
         return End("Failed", "RollbackFailed", why) if over else Wait(why)
     done = End("RolledBack", "RolledBack", f"{look.running} runs again and is committed", settled=True)
@@ -235,6 +253,10 @@ def judge_rollback(leaf: Leaf, look: Look, *, now: datetime, may_commit: bool) -
 def _committed(leaf: Leaf, look: Look, version: str, *, done: End, over: bool, may_commit: bool) -> Judgement:
     """`done` once the version is observed as committed, and what follows until then."""
     sight = commit_need(look.install, version=version)
+    if look.install.complete and (missing := find_missing_members(leaf, look.install.value)):
+        # Without a commit, the auto-abort timer returns the stack to the version that all members ran.
+        why = f"{missing}; {_BY_HAND}" if sight.need is CommitNeed.NEEDED else missing
+        return _unclear(MEMBER_MISSING, why) if over else Wait(why)
     if sight.need is CommitNeed.DONE:
         return done
     is_needed = sight.need is CommitNeed.NEEDED
@@ -256,14 +278,25 @@ def judge_end(leaf: Leaf, look: Look, *, now: datetime, still_s: float) -> Wait 
     """Whether what became of an ended leaf is proven.
 
     A device at rest proves it, except for an install that may or may not have added what the device lists now.
+    An install reloads nothing, so time ends it too. Only proof or an attestation ends an activation.
     """
     rest = judge_rest(look, still_s=still_s)
+    if _is_install_over(leaf, now):
+        return Proven("nothing was activated, and the time for installs is over")
     if isinstance(rest, Wait) or text_at(leaf.status, "failureReason") != INSTALL_UNKNOWN:
         return rest
     if inventory_state(look.install, leaf.target_version) in _ABSENT:
         return rest
     why = _unproven_install(leaf, look, now=now)
     return Wait(why) if why else rest
+
+
+def _is_install_over(leaf: Leaf, now: datetime) -> bool:
+    stage = last_stage(leaf)
+    if stage not in INSTALL_STAGES:
+        return False
+    is_answered = bool_at(leaf.status, RECORDED[stage])
+    return is_over(install_deadline(leaf), now if is_answered else now - _INSTALL_AFTERMATH)
 
 
 def was_away(leaf: Leaf) -> bool:

@@ -149,7 +149,7 @@ class Preflights:
         endpoint, device = usable(material, subject=str(self._place.key)), self._place.device
         declared = canonical_identity(device.physical_identity) if device is not None else ""
         async with self._equipment.netconf.session(endpoint) as session:
-            require_chassis(await reads.serial(session), expected=declared, subject=endpoint.name)
+            require_chassis(await reads.serial(session, declared), expected=declared, subject=endpoint.name)
             install = await reads.install_state(session)
             platform = await reads.platform(session)
             saved = await reads.saved_configuration(session)
@@ -194,17 +194,18 @@ def checks_of(looked: DeviceLook, image: ImageAnswer, order: Order, *, block: bo
         or imagechecks.gnoi(looked.gnoi, running=looked.running, absent=looked.absent),
     ]
     if not order.preinstalled:
-        found += [*image.checks, _flash(looked, image)]
-    found.append(preflightchecks.install_mode(looked.install))
+        found += [*image.checks, _flash(looked, image, order.version)]
+    too_old = preflightchecks.check_releases(running=looked.running, target=order.version)
+    found.append(too_old or preflightchecks.install_mode(looked.install))
     found.append(preflightchecks.quiescent(looked.install, verified=looked.running))
     found.append(preflightchecks.saved_configuration(looked.saved, block=block))
     return tuple(found)
 
 
-def _flash(looked: DeviceLook, image: ImageAnswer) -> Check:
+def _flash(looked: DeviceLook, image: ImageAnswer, target: str) -> Check:
     if image.size is None:
         return Check("FlashSpace", Status.UNKNOWN, "FlashSpaceInsufficient", _UNKNOWN_SIZE)
-    return preflightchecks.flash_space(looked.platform, looked.install, needed=image.size)
+    return preflightchecks.flash_space(looked.platform, looked.install, needed=image.size, target=target)
 
 
 def entries_with(stored: Iterable[JsonObject], entry: JsonObject, *, ended: frozenset[str]) -> tuple[JsonObject, ...]:

@@ -161,7 +161,7 @@ class Reporter:
         declared = canonical_identity(device.physical_identity)
         async with self._place.turn:
             async with self._equipment.netconf.session(endpoint) as session:
-                require_chassis(await reads.serial(session), expected=declared, subject=name)
+                require_chassis(await reads.serial(session, declared), expected=declared, subject=name)
                 install = await reads.install_state(session)
             async with self._equipment.gnoi.session(material.target) as software:
                 verified = await software.verify()

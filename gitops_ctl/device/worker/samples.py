@@ -68,7 +68,7 @@ class Sampler:
         chassis, started, why = canonical_identity(device.physical_identity), self._equipment.clock.wall(), ""
         seen: Seen[Surroundings] | None = None
         try:
-            around, serial = await self._place.while_loaded(self._look(material))
+            around, serial = await self._place.while_loaded(self._look(material, chassis))
             if serial.value:
                 chassis = canonical_identity(serial.value)
             seen = around if serial.value else Seen(around.value, (*serial.gaps, *around.gaps))
@@ -78,11 +78,11 @@ class Sampler:
         look = Look(started, self._equipment.clock.wall(), self._next(device), asked.interfaces)
         return failed_sample(why, by=by, look=look) if seen is None else sample_of(seen, by=by, look=look)
 
-    async def _look(self, material: Material) -> tuple[Seen[Surroundings], Seen[str]]:
+    async def _look(self, material: Material, declared: str) -> tuple[Seen[Surroundings], Seen[str]]:
         """What is around the device, and which chassis says so."""
         endpoint = usable(material, subject=str(self._place.key))
         async with self._place.turn, self._equipment.netconf.session(endpoint) as session:
-            serial = await reads.serial(session)
+            serial = await reads.serial(session, declared)
             return await reads.surroundings(session), serial
 
     def _next(self, device: Device) -> int:

@@ -14,6 +14,7 @@ from gitops_ctl.device.gnoi import SoftwareSession
 from gitops_ctl.device.gnoianswers import UNIMPLEMENTED
 from gitops_ctl.device.installcommit import CommitNeed, commit_need, send_commit
 from gitops_ctl.device.installstream import InstallOrder, InstallTerms
+from gitops_ctl.device.journal import JournalUnavailable
 from gitops_ctl.device.outcome import Accepted, Outcome, Refused, Unknown
 from gitops_ctl.device.reads import install_state
 from gitops_ctl.device.spool import Image
@@ -22,6 +23,7 @@ from gitops_ctl.device.worker.beside import GateClosed, OutOfTime, answering, wh
 from gitops_ctl.device.worker.claims import Denial, claim, claim_commit, commit_denial, denial, early_denial, expired
 from gitops_ctl.device.worker.deadlines import (
     activation_deadline,
+    blocked_deadline,
     install_deadline,
     install_s,
     is_over,
@@ -30,7 +32,7 @@ from gitops_ctl.device.worker.deadlines import (
 from gitops_ctl.device.worker.decision import NO_REBOOT
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import gnoi_of, netconf_of
-from gitops_ctl.device.worker.observing import COMMIT_ACCEPTED
+from gitops_ctl.device.worker.observing import COMMIT_ACCEPTED, MEMBER_MISSING, find_missing_members
 from gitops_ctl.device.worker.progress import ProgressTeller
 from gitops_ctl.device.worker.settling import give_up
 from gitops_ctl.device.worker.starting import pacer_of, wanted_image
@@ -45,23 +47,31 @@ async def send(work: Work, stage: str) -> float:
     if late := _too_late(work, stage):
         return await give_up(work, *late)
     if (found := await early_denial(work, stage)) is not None:
-        return await _denied(work, found)
+        return await handle_denial(work, found)
     try:
         await (_install(work, stage) if stage in INSTALLS else _activate(work, stage))
     except _NotSent as error:
-        return await _denied(work, error.denial)
+        return await handle_denial(work, error.denial)
+    except JournalUnavailable as error:
+        return await handle_denial(work, Denial(error.reason, error.message))
     except GateClosed:
         pass
     return AGAIN
 
 
-async def _denied(work: Work, found: Denial) -> float:
+async def handle_denial(work: Work, found: Denial) -> float:
+    """Wait for a denied claim until its deadline, then end the upgrade with the reason of the denial."""
     if found.is_final:
         return await give_up(work, found.reason, found.message)
     if found.begins_again:
         work.leaf = await work.desk.write(work.leaf, {"previousVersion": None})
         return AGAIN
-    return await _told(work, found.reason, found.message)
+    if found.is_timed and is_over(blocked_deadline(work.leaf), work.now):
+        late = f"blocked for longer than installTimeoutSeconds ({install_s(work.leaf)} s): {found.message}"
+        return await give_up(work, found.reason, late)
+    members = leafstatus.report_denial(work.leaf, found.reason, found.message, is_timed=found.is_timed, now=work.now)
+    work.leaf = await work.desk.write(work.leaf, members)
+    return work.ports.poll_s
 
 
 class _NotSent(Exception):
@@ -258,9 +268,12 @@ async def commit(work: Work) -> float:
         return await _told(work, found.reason, found.message)
     try:
         async with work.access.turn, netconf_of(work.ports, work.access) as session:
-            sight = commit_need(await install_state(session), version=_kept_version(work.leaf))
+            install = await install_state(session)
+            sight = commit_need(install, version=_kept_version(work.leaf))
             if sight.need is not CommitNeed.NEEDED:
                 return await _told(work, "CommitNotNeededNow", sight.message)
+            if missing := find_missing_members(work.leaf, install.value):
+                return await _told(work, MEMBER_MISSING, missing)
             marked = True
             work.leaf = await claim_commit(work)
             try:

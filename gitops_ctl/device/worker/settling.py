@@ -52,8 +52,8 @@ async def settle_install(work: Work, stage: str) -> float:
 
 
 def _as_far_as(stage: str, seen: Look) -> Look:
-    """The look as the stage is judged by it: what the first supervisor has proves nothing about an install on the other one."""
-    if stage != "StandbyInstall":
+    """The look as the stage is judged by it: what the first supervisor has proves nothing about the others."""
+    if stage != "StandbyInstall" and (seen.verified is None or seen.verified.individual_installs):
         return seen
     return replace(seen, install=replace(seen.install, value=seen.install.value.everywhere))
 

@@ -51,7 +51,7 @@ async def check(work: Work) -> float:
 
 async def _checked(work: Work) -> tuple[str, str] | None:
     """What makes the device unfit; None when what was seen is written."""
-    look, checks = await device_checks(work.ports, work.access, image_bytes=None)
+    look, checks = await device_checks(work.ports, work.access, target=work.leaf.target_version, image_bytes=None)
     assert look.verified is not None
     prepares = work.leaf.strategy == PREPARE_ONLY and not work.leaf.is_preinstalled
     if prepares and (bad := unpreparable(look.running, work.leaf.target_version)) is not None:
@@ -101,7 +101,9 @@ async def _fetched(work: Work) -> tuple[int, tuple[Check, ...]]:
     """Size of the image, once it is in the spool, and the checks of the device with it."""
     wanted = wanted_image(work.leaf)
     async with work.ports.spool.image(wanted, work.access.opening, pacer=pacer_of(work)) as image:
-        _, checks = await device_checks(work.ports, work.access, image_bytes=image.size)
+        _, checks = await device_checks(
+            work.ports, work.access, target=work.leaf.target_version, image_bytes=image.size
+        )
         return image.size, checks
 
 
@@ -142,7 +144,9 @@ def _device_problem(verified: Verified, checks: tuple[Check, ...]) -> tuple[str,
 
 def _seen(work: Work, look: Look) -> dict[str, JsonValue]:
     assert look.verified is not None
+    members = look.install.value.members
     return {
+        "stackMembers": list(members) if len(members) > 1 else None,
         "previousVersion": look.running,
         "runningVersion": look.running,
         "individualSupervisorInstall": look.verified.individual_installs,

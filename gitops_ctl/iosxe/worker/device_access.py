@@ -6,11 +6,10 @@ from dataclasses import dataclass
 
 from lxml import etree
 
-from gitops_ctl.core.conditions import listed
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device import reads
-from gitops_ctl.device.chassis import OtherChassis
+from gitops_ctl.device.chassis import require_chassis
 from gitops_ctl.device.netconf import Endpoint
 from gitops_ctl.device.worker.place import Place
 from gitops_ctl.fleet.identity import canonical_identity
@@ -44,11 +43,9 @@ class DeviceAccess:
             raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
         async with self._report_errors():
             async with self.deps.netconf.session(self.endpoint) as session:
-                serials = await reads.list_member_serials(session)
-            expected = canonical_identity(self.physical_identity)
-            if serials and expected not in map(canonical_identity, serials):
-                message = f"the device has chassis {listed(sorted(serials))}, but {self.physical_identity} is declared"
-                raise OtherChassis(message, subject=self.endpoint.name)
+                serial = await reads.serial(session, self.physical_identity)
+            if serial.value:
+                require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
 
     @asynccontextmanager
     async def _report_errors(self) -> AsyncIterator[None]:

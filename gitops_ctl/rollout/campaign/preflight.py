@@ -19,7 +19,7 @@ _REASONS: Final = {
     "Quiescent": "DeviceNotQuiescent",
     "SavedConfiguration": "UnsavedConfiguration",
 }
-_SECOND_REASONS: Final = ("NotProvisioned", "TargetAlreadyRuns", "SourceDigestMismatch")
+_SECOND_REASONS: Final = ("NotProvisioned", "TargetAlreadyRuns", "SourceDigestMismatch", "ReleaseUnsupported")
 """Of the checks that have several.  A stored check has no member for its reason: the worker puts it before the message."""
 
 

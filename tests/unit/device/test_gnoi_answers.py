@@ -3,7 +3,14 @@
 import grpc
 import pytest
 
-from gitops_ctl.device.gnoianswers import named_version, outcome_of_error, read_error, said
+from gitops_ctl.device.gnoianswers import (
+    NOT_PROVISIONED,
+    GnoiNotProvisioned,
+    named_version,
+    outcome_of_error,
+    read_error,
+    said,
+)
 
 SECRET = "ochre-Lantern"
 
@@ -17,6 +24,21 @@ def test_no_status_of_a_device_carries_a_known_secret(code: grpc.StatusCode) -> 
     error = failure(code, f"user x {SECRET} refused")
     assert SECRET not in read_error(error, method="Verify", subject="switch-17", known=(SECRET,)).message
     assert SECRET not in outcome_of_error(error, method="Install", known=(SECRET,)).message
+
+
+@pytest.mark.parametrize(
+    ("text", "is_unprovisioned"),
+    [
+        ("Device has not been provisioned", True),
+        ("Device has not been provisioned.", True),
+        ("gNOI is not provisioned", True),
+        ("Device has been provisioned and is busy", False),
+    ],
+)
+def test_a_device_without_its_certificate_is_recognized(text: str, is_unprovisioned: bool) -> None:
+    error = failure(grpc.StatusCode.FAILED_PRECONDITION, text)
+    assert isinstance(read_error(error, method="Verify", subject="switch-17"), GnoiNotProvisioned) is is_unprovisioned
+    assert (outcome_of_error(error, method="Install").kind == NOT_PROVISIONED) is is_unprovisioned
 
 
 def test_a_known_secret_is_not_said() -> None:

@@ -86,7 +86,6 @@ class TestProof:
             (inventory(), add("another.bin")),
             (inventory(""), add()),
             (inventory(), add(status="fail")),
-            (inventory(), add(status="marked-succ")),
             (inventory(), add(done="not-complete")),
             (inventory(), add(), add(begun=9, ended=11)),
             (inventory(), add(status="fail"), add(begun=9, ended=11)),
@@ -94,12 +93,15 @@ class TestProof:
             (inventory(), add(begun=7, ended=5)),
         ],
         ids=[
-            *("no history", "an earlier try", "begun before", "another file", "no source", "failed", "nothing to do"),
+            *("no history", "an earlier try", "begun before", "another file", "no source", "failed"),
             *("not complete", "two", "one failed before", "not over", "backwards"),
         ],
     )
     def test_anything_else_does_not(self, rows):
         assert "installs of the file of 17.18.03" in problem(*rows)
+
+    def test_an_add_that_is_marked_successful_proves_it(self):
+        assert problem(inventory(), add(status="marked-succ")) == ""
 
     @pytest.mark.parametrize(("adds", "proven"), [(1, False), (2, True), (3, False)])
     def test_two_requests_are_proven_by_two_adds(self, adds, proven):

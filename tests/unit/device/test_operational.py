@@ -7,7 +7,7 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.device.operational import Flash, Interface, Mode, Neighbor, VersionState, inventory_state
-from gitops_ctl.device.operationalxml import read_apps, read_install, read_platform, read_surroundings
+from gitops_ctl.device.operationalxml import read_apps, read_install, read_platform, read_saved, read_surroundings
 from tests.support.operational import (
     cdp,
     filesystem,
@@ -109,9 +109,33 @@ class TestInstall:
         state = read_install((install(location(*rows, timer="active")),)).value
         assert (state.running, state.committed, state.timer) == ("17.18.03.0.5496.1766116039", False, True)
 
-    def test_a_version_in_progress_is_pending(self):
-        rows = version(RUNNING, "provisioned-committed"), version("17.18.03.0.5496", "in-progress")
-        assert read_install((install(location(*rows)),)).value.pending == ("17.18.03.0.5496.1766116039",)
+    @pytest.mark.parametrize(
+        ("packages", "is_busy", "word"),
+        [
+            (("added", "added"), False, "Installed"),
+            (("added", "added"), True, "InProgress"),
+            (("added", "act-uncommitted"), False, "InProgress"),
+            (("added", "new"), False, "InProgress"),
+            ((), False, "InProgress"),
+        ],
+    )
+    def test_a_version_in_progress_is_added_if_its_packages_are_and_nothing_runs(self, packages, is_busy, word):
+        data = install(location(version(RUNNING, "provisioned-committed"), version("17.18.03.0.5496", "in-progress")))
+        row = data.findall(".//{*}install-version-info")[-1]
+        namespace = etree.QName(row).namespace
+        for state in packages:
+            package = etree.SubElement(row, f"{{{namespace}}}install-package-state-info")
+            etree.SubElement(package, f"{{{namespace}}}package-state").text = f"install-state-{state}"
+        if is_busy:
+            data.find(".//{*}sys-activity").text = "install-install-in-progress"
+        seen = read_install((data,))
+        assert inventory_state(seen, "17.18.03") == word
+        assert bool(seen.value.pending) is (word == "InProgress")
+
+    def test_every_stack_member_needs_a_location(self):
+        assert read_install((install(HEALTHY), hardware("FOC1", "FOC1"))).complete
+        seen = read_install((install(HEALTHY), hardware("FOC2", "FOC1")))
+        assert (seen.complete, seen.value.members) == (False, ("FOC1", "FOC2"))
 
     @pytest.mark.parametrize(
         ("state", "word"),
@@ -205,7 +229,40 @@ class TestInstall:
         assert (seen.complete, seen.value.supervisors, seen.value.committed) == (True, 2, True)
 
 
+@pytest.mark.parametrize(
+    ("flag", "saved", "complete"),
+    [("false", True, True), ("true", False, True), ("", False, False), ("0", False, False)],
+)
+def test_only_a_flag_that_says_so_counts_as_saved(flag, saved, complete):
+    data = f"<device-hardware><device-system-data><unsaved-config>{flag}</unsaved-config></device-system-data></device-hardware>"
+    seen = read_saved((tree("device-hardware-oper", "device-hardware-data", data),))
+    assert (seen.value.saved, seen.complete) == (saved, complete)
+
+
 class TestPlatform:
+    @pytest.mark.parametrize(("declared", "serial"), [("foc1", "FOC1"), ("FOC2", "FOC2"), ("FOC9", "FOC1")])
+    def test_a_stack_is_identified_by_its_declared_member(self, declared, serial):
+        seen = read_platform((hardware("FOC2", "", "FOC1"), filesystems(filesystem())), declared)
+        assert (seen.complete, seen.value.serial) == (True, serial)
+
+    @pytest.mark.parametrize(
+        ("name", "counts"),
+        [
+            ("flash-2:", True),
+            ("flash:2", True),
+            ("bootflash-2-0:", True),
+            ("usbflash0-2:", False),
+            ("crashinfo-2:", False),
+        ],
+    )
+    def test_the_flash_of_another_member_is_known_by_its_name(self, name, counts):
+        software = filesystems(filesystem())
+        own = software.find(".//{*}partitions")
+        other = deepcopy(own)
+        other.find("{*}name").text, other.find("{*}is-primary").text = name, "false"
+        own.addnext(other)
+        assert len(read_platform((hardware("FOC1"), software)).value.flash) == 1 + counts
+
     def test_serial_and_flash_of_each_supervisor_in_bytes(self):
         seen = read_platform((hardware("FOC1234"), filesystems(filesystem(), filesystem(slot=1, used=900))))
         assert seen.complete
@@ -220,9 +277,8 @@ class TestPlatform:
         [
             ((filesystems(filesystem()),), "device-hardware-data is missing"),
             ((hardware("FOC1234"),), "cisco-platform-software is missing"),
-            ((hardware(), filesystems(filesystem())), "the inventory has 0 chassis"),
-            ((hardware("FOC1", "FOC2"), filesystems(filesystem())), "the inventory has 2 chassis"),
-            ((hardware(""), filesystems(filesystem())), "the chassis has no serial-number"),
+            ((hardware(), filesystems(filesystem())), "the inventory has no chassis with a serial-number"),
+            ((hardware(""), filesystems(filesystem())), "the inventory has no chassis with a serial-number"),
             ((hardware("FOC1"), filesystems()), "cisco-platform-software has no file system"),
             (
                 (hardware("FOC1"), filesystems(filesystem(primary="false"))),

@@ -38,7 +38,7 @@ def ended(check: Check) -> tuple[str, str]:
 def test_a_healthy_device_passes_every_check():
     found = (
         checks.netconf(None),
-        checks.flash_space(FLASH, INSTALL, needed=6_000),
+        checks.flash_space(FLASH, INSTALL, needed=2_900),
         checks.install_mode(INSTALL),
         checks.quiescent(INSTALL, verified=RUNNING),
         checks.saved_configuration(Seen(SavedConfiguration(saved=True)), block=True),
@@ -63,19 +63,36 @@ def test_a_session_that_does_not_open_is_told_with_its_cause():
 class TestFlashSpace:
     def test_one_supervisor_with_too_little_fails_with_both_numbers(self):
         both = Seen(replace(FLASH.value, flash=(*FLASH.value.flash, Flash("supervisor 2/0", 10_000, 10))))
-        check = checks.flash_space(both, Seen(replace(STATE, supervisors=2)), needed=5_000)
+        check = checks.flash_space(both, Seen(replace(STATE, supervisors=2)), needed=2_000)
         assert ended(check) == ("Fail", "FlashSpaceInsufficient")
-        assert check.message == "supervisor 2/0 has 10 bytes free, the image needs 5000"
+        assert "supervisor 2/0 has 10 bytes free" in check.message
+        assert "4020" in check.message
+
+    @pytest.mark.parametrize(
+        ("free", "status"), [(1_312_000_000, "Fail"), (2_499_600_000, "Fail"), (2_520_000_000, "Pass")]
+    )
+    def test_an_install_needs_room_for_the_image_and_its_packages(self, free, status):
+        # The sizes of cat9k 17.18.04: an image of 1,249,489,705 bytes and packages of 1,250,159,409.
+        platform = Seen(Platform("FOC1234", (Flash("supervisor 1/0", 11 * 10**9, free),)))
+        assert checks.flash_space(platform, INSTALL, needed=1_249_489_705).status == status
+
+    @pytest.mark.parametrize(
+        ("state", "partial", "status"),
+        [("added", (), "Pass"), ("added", ("17.18.03.0",), "Fail"), ("present", (), "Fail")],
+    )
+    def test_an_image_that_every_member_has_added_needs_no_room(self, state, partial, status):
+        install = replace(STATE, versions=(Version("17.18.03.0", VersionState(state)),), partial=frozenset(partial))
+        assert checks.flash_space(FLASH, Seen(install), needed=10**9, target="17.18.03").status == status
 
     def test_a_supervisor_whose_flash_is_not_seen_is_unknown(self):
-        check = checks.flash_space(FLASH, Seen(replace(STATE, supervisors=2)), needed=5_000)
+        check = checks.flash_space(FLASH, Seen(replace(STATE, supervisors=2)), needed=2_000)
         assert ended(check) == ("Unknown", "FlashSpaceInsufficient")
         assert check.message == "the flash of 1 of 2 supervisors is known"
 
     @pytest.mark.parametrize(
         ("platform", "install"),
         [
-            (Seen(FLASH.value, ("the inventory has 2 chassis",)), INSTALL),
+            (Seen(FLASH.value, ("device-hardware-data is missing",)), INSTALL),
             (Seen(Platform()), INSTALL),
             (FLASH, Seen(InstallState(), ("install-oper-data is missing",))),
         ],
@@ -92,6 +109,22 @@ class TestInstallMode:
     def test_a_device_that_does_not_say_is_unknown(self):
         seen = Seen(replace(STATE, mode=Mode.UNKNOWN), ("supervisor 1/0 has no boot-mode",))
         assert ended(checks.install_mode(seen)) == ("Unknown", "NotInstallMode")
+
+
+@pytest.mark.parametrize(
+    ("running", "target", "is_refused"),
+    [
+        ("17.08.01.0.1", "17.12.4", False),
+        ("17.18.02", "26.01.01", False),
+        ("", "17.10.01", False),
+        ("17.07.01.0.1", "17.12.04", True),
+        ("16.12.10a", "17.12.04", True),
+        ("17.12.04", "17.6.8", True),
+    ],
+)
+def test_releases_before_17_8_are_neither_left_nor_installed(running, target, is_refused):
+    check = checks.check_releases(running=running, target=target)
+    assert (check and ended(check)) == (("Fail", "ReleaseUnsupported") if is_refused else None)
 
 
 class TestQuiescent:
@@ -130,15 +163,14 @@ class TestQuiescent:
 
 
 class TestSavedConfiguration:
-    UNSAVED = Seen(SavedConfiguration(saved=False, differences=("/native/hostname",)))
-    UNREADABLE = Seen(SavedConfiguration(saved=False), ("the startup datastore cannot be read: in-use",))
+    UNSAVED = Seen(SavedConfiguration(saved=False))
+    UNREADABLE = Seen(SavedConfiguration(saved=False), ("device-system-data has no unsaved-config",))
 
-    def test_under_block_a_difference_fails_and_says_where(self):
+    def test_under_block_unsaved_configuration_fails(self):
         check = checks.saved_configuration(self.UNSAVED, block=True)
         assert ended(check) == ("Fail", "UnsavedConfiguration")
-        assert "/native/hostname" in check.message
 
-    def test_under_block_an_unreadable_startup_blocks_too(self):
+    def test_under_block_an_unreadable_flag_blocks_too(self):
         check = checks.saved_configuration(self.UNREADABLE, block=True)
         assert ended(check) == ("Unknown", "UnsavedConfiguration")
         assert check.blocks

@@ -181,6 +181,20 @@ def test_a_rule_without_a_list_is_about_all_that_were_seen():
     assert judged(sample_tree(neighbors=[neighbor("n", FIRST, "down")]), rules) == "NeighborUnhealthy"
 
 
+@pytest.mark.parametrize(
+    ("rule", "empty", "reason"),
+    [
+        ({"requireNeighborsFull": True}, "neighbors", "AlternatePathUnavailable"),
+        ({"requireInterfacesUp": True}, "interfaces", "InterfaceEvidenceMissing"),
+        ({"minimumHeadroomPercent": 10}, "interfaces", "InterfaceEvidenceMissing"),
+    ],
+)
+def test_a_rule_about_all_that_were_seen_fails_when_none_was(rule, empty, reason):
+    sample = sample_tree(**{empty: []})
+    assert judged(sample, {"enabled": True}) == ""
+    assert judged(sample, {"enabled": True, **rule}) == reason
+
+
 def test_interfaces_and_neighbours_that_are_not_required_do_not_count_beside_a_list():
     rules = {**STRICT, "requiredInterfaces": [FIRST], "requiredNeighbors": ["core-1"]}
     sample = sample_tree(

@@ -43,8 +43,7 @@ class Guard:
         metadata = dict(context.invocation_metadata())
         self.metadata |= set(metadata)
         if not self._file.read()["provisioned"]:
-            await context.abort(
-                grpc.StatusCode.FAILED_PRECONDITION, "gNOI is not provisioned, only the certificate service answers"
-            )
+            # Code and text: internal/drivers/iosxe/gnoi/os.go of cisco-open/cisco-virtual-kubelet.
+            await context.abort(grpc.StatusCode.FAILED_PRECONDITION, "Device has not been provisioned")
         if self._login is not None and (metadata.get("username"), metadata.get("password")) != self._login:
             await context.abort(grpc.StatusCode.UNAUTHENTICATED, "authentication failed")

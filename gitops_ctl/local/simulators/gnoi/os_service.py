@@ -1,4 +1,4 @@
-"""The service gnoi.os.OS, strict to its text; what the text leaves open is answered with INVALID_ARGUMENT and changes nothing."""
+"""The service gnoi.os.OS, strict to its text (os/os.proto of openconfig/gnoi); what the text leaves open is answered with INVALID_ARGUMENT and changes nothing."""
 
 import asyncio
 import time
@@ -125,6 +125,9 @@ class _Install:
         await self._answer(transfer_ready=os_pb2.TransferReady())
         if not await self._receive(reading):
             return
+        waits = self._file.read()["gnoi"]["waitsForHalfClose"]
+        if waits and isinstance(await self._context.read(), os_pb2.InstallRequest):
+            await _invalid(self._context, self._file, "a message came after transfer_end")
         if await self._ordered("Install:end"):
             return
         device = self._file.read()

@@ -24,6 +24,9 @@ SETTINGS: dict[str, Any] = {
     "quirks": False,  # of a public implementation: UNKNOWN for wrong orders and on top of INSTALL_IN_PROGRESS, no service System
     "clockOffsetS": 0.0,
     "inactiveS": 0.0,  # RebootStatus does not know of a reboot for this long after it was accepted
+    # Some releases give their verdict only after the client's half-close (internal/drivers/iosxe/gnoi/os.go of
+    # cisco-open/cisco-virtual-kubelet); os/os.proto of openconfig/gnoi does not ask for it.
+    "waitsForHalfClose": True,
     "readyAfterS": 0.01,
     "progressBytes": 5_000_000,
     "reboot": None,  # {"until", "into"}
@@ -32,6 +35,9 @@ SETTINGS: dict[str, Any] = {
     "violations": [],  # changing calls that came a second time
     "counted": [],  # changing calls since the last order `forget`
 }
+
+FLASH_PER_IMAGE_BYTE = 2
+"""An install keeps the image and the packages unpacked from it (testdata/swim/install.json of cisco-open/cisco-virtual-kubelet)."""
 
 
 class RefusedError(Exception):
@@ -86,11 +92,17 @@ def require_installable(device: dict[str, Any], version: str, *, standby: bool, 
         return found
     if gnoi["layout"] == "individual" and gnoi["copies"] and named(installed(device, standby=not standby), version):
         return "sync"
-    supervisors = device["supervisors"]
-    concerned = supervisors if gnoi["layout"] == "whole" else supervisors[1:2] if standby else supervisors[:1]
-    if size and any(each["flashFree"] < size for each in concerned):
+    if size and any(each["flashFree"] < FLASH_PER_IMAGE_BYTE * size for each in _list_receivers(device, standby)):
         raise RefusedError("TOO_LARGE", "there is not enough room in flash")
     return "ready"
+
+
+def _list_receivers(device: dict[str, Any], standby: bool) -> list[dict[str, Any]]:
+    """Return the supervisors and stack members that one install writes to."""
+    supervisors = device["supervisors"]
+    if device["gnoi"]["layout"] != "whole":
+        supervisors = supervisors[1:2] if standby else supervisors[:1]
+    return [*supervisors, *device.get("members", ())]
 
 
 def store(device: dict[str, Any], version: str, *, standby: bool, size: int, failing: bool, now: float) -> None:
@@ -114,9 +126,8 @@ def _store(device: dict[str, Any], version: str, *, standby: bool, size: int, fa
         package = {"version": version, "state": "added", "file": f"flash:{file}", "addedAt": now}
         device["packages"].append(package)
     device.setdefault("history", []).append({"file": file, "begun": now, "ended": now, "status": "succ"})
-    for place, supervisor in enumerate(device["supervisors"]):
-        if gnoi["layout"] == "whole" or place == int(standby):
-            supervisor["flashFree"] -= size
+    for receiver in _list_receivers(device, standby):
+        receiver["flashFree"] -= FLASH_PER_IMAGE_BYTE * size
 
 
 def require_activatable(device: dict[str, Any], version: str, *, standby: bool) -> None:

@@ -1,4 +1,10 @@
-"""The operational data of a device, in the shape of the published Cisco-IOS-XE models as far as somebody reads them."""
+"""The operational data of a device, in the shape of the published Cisco-IOS-XE models as far as somebody reads them.
+
+`make conformance` validates these trees against the models. Behavior that a model does not define has its source beside it:
+
+- cisco-virtual-kubelet: captures in `internal/drivers/iosxe/softwarelifecycle/testdata` of cisco-open/cisco-virtual-kubelet.
+- nautobot-upgrades: `jobs/iosxe_upgrade.py` of bforejt/nautobot-upgrades, which records what its authors saw on devices.
+"""
 
 from collections.abc import Callable, Collection
 from datetime import UTC, datetime
@@ -7,7 +13,24 @@ from typing import Any
 from lxml import etree
 
 CISCO = "http://cisco.com/ns/yang/Cisco-IOS-XE-"
-_STATES = {"committed": "provisioned-committed", "active": "provisioned-uncommitted", "added": "installed"}
+_STATES = {
+    "committed": "provisioned-committed",
+    "active": "provisioned-uncommitted",
+    # The resting state of an added image (cisco-virtual-kubelet, retirement-iosxe-171803.json).
+    "added": "in-progress",
+    # Not captured; the model describes this state as "marked for activation".
+    "pending": "in-progress",
+    # The version that ran before an upgrade (cisco-virtual-kubelet, swim/install.json).
+    "inactive": "present",
+}
+_PACKAGE_STATES = {
+    "committed": "committed",
+    "active": "act-uncommitted",
+    "added": "added",
+    "pending": "act-uncommitted",
+    "inactive": "new",
+}
+_FLASH_DIRECTORY = "/mnt/sd3/user"
 
 
 def operational_data(
@@ -78,20 +101,25 @@ def _lldp(device: dict[str, Any]) -> etree._Element:
         details = tree.below(tree.root, "lldp-intf-details")
         tree.leaves(details, if_name=seen["interface"])
         neighbor = tree.below(details, "lldp-neighbor-details")
-        tree.leaves(neighbor, chassis_id="0200.0000.0001", port_id="1", system_name=seen["id"])
+        tree.leaves(neighbor, identifier=1, chassis_id="0200.0000.0001", port_id="1", system_name=seen["id"])
     return tree.root
+
+
+def _list_members(device: dict[str, Any]) -> list[dict[str, Any]]:
+    """Return the further members of a stack that have joined it."""
+    return [member for member in device.get("members", ()) if member["joinsAt"] is None]
 
 
 def _install(device: dict[str, Any]) -> etree._Element:
     tree = _Tree("install-oper", "install-oper-data")
-    for number, _ in enumerate(device["supervisors"]):
+    locations = [(1, slot, _packages(device, slot)) for slot, _ in enumerate(device["supervisors"])]
+    # Each member of a stack has a location of its own (nautobot-upgrades).
+    locations += [(member["number"], 0, _list_member_packages(device, member)) for member in _list_members(device)]
+    for chassis, slot, packages in locations:
         place = tree.below(tree.root, "install-location-information")
-        tree.leaves(place, fru="fru-rp", slot=number, bay=0, chassis=1)
-        for name, state, file in _packages(device, number):
-            version, _, extension = name.rpartition(".")
-            entry = tree.below(place, "install-version-info")
-            tree.leaves(entry, version=version, version_extension=extension, current=f"install-version-state-{state}")
-            tree.leaves(entry, src_filename=file)
+        tree.leaves(place, fru="fru-rp", slot=slot, bay=0, chassis=chassis)
+        for name, state, file in packages:
+            _add_version(tree, place, name, state=state, file=file)
         oper = tree.below(place, "oper-state")
         timer = tree.below(oper, "auto-abort-timer")
         tree.leaves(timer, state=f"install-timer-state-{'active' if device['autoAbort'] else 'inactive'}")
@@ -100,11 +128,25 @@ def _install(device: dict[str, Any]) -> etree._Element:
         tree.leaves(oper, boot_mode=f"install-boot-mode-{device['mode']}")
     for number, seen in enumerate(device.get("history", [])):
         entry = tree.below(tree.root, "install-oper-hist")
+        tree.leaves(entry, start_time=_moment(device, seen["begun"]))
         tree.leaves(entry, op_uuid=f"00000000-0000-4000-9000-{number:012d}", op_id=1)
         tree.leaves(entry, op_status=f"install-op-{seen['status']}", op_done="op-complete")
-        tree.leaves(entry, start_time=_moment(device, seen["begun"]), end_time=_moment(device, seen["ended"]))
+        tree.leaves(entry, end_time=_moment(device, seen["ended"]))
         tree.leaves(tree.below(entry, "add-param"), dest_filename=seen["file"])
     return tree.root
+
+
+def _add_version(tree: _Tree, place: etree._Element, name: str, *, state: str, file: str) -> None:
+    version, _, extension = name.rpartition(".")
+    entry = tree.below(place, "install-version-info")
+    tree.leaves(entry, version=version, version_extension=extension, current=f"install-version-state-{_STATES[state]}")
+    tree.leaves(entry, src_filename=file)
+    # The image is listed beside the packages unpacked from it (cisco-virtual-kubelet, swim/install.json).
+    for kind, package in (("img", file.rpartition(":")[2]), ("pkg", f"cat9k-rpbase.{version}.SPA.pkg")):
+        if package:
+            info = tree.below(entry, "install-package-state-info")
+            tree.leaves(info, package_type=f"install-pkg-{kind}", pkg_dir=_FLASH_DIRECTORY, pkg_name=package)
+            tree.leaves(info, package_state=f"install-state-{_PACKAGE_STATES[state]}")
 
 
 def _moment(device: dict[str, Any], at: float) -> str:
@@ -119,47 +161,56 @@ def _packages(device: dict[str, Any], number: int) -> list[tuple[str, str, str]]
     if number == 0 or gnoi.get("layout") != "individual":
         return [(each["version"], _version_state(device, each), each["file"]) for each in device["packages"]]
     running, coming = (device["supervisors"][number][name] for name in ("running", "next"))
-    kept = "provisioned-committed" if running == device["committed"] else "provisioned-uncommitted"
+    kept = "committed" if running == device["committed"] else "active"
     left = {each["version"] for each in device["packages"] if each["state"] == "inactive"}
-    states = {version: "present" if version in left else "installed" for version in gnoi["standbyVersions"]}
-    states |= {coming: "in-progress"} | {running: kept}
+    states = {version: "inactive" if version in left else "added" for version in gnoi["standbyVersions"]}
+    states |= {coming: "pending"} | {running: kept}
     return [(version, state, f"stby-flash:cat9k_iosxe.{version}.SPA.bin") for version, state in states.items()]
+
+
+def _list_member_packages(device: dict[str, Any], member: dict[str, Any]) -> list[tuple[str, str, str]]:
+    if member["staysOn"]:
+        return [(member["staysOn"], "committed", "")]
+    return _packages(device, 0)
 
 
 def _version_state(device: dict[str, Any], package: dict[str, Any]) -> str:
     version = package["version"]
     if version == device["running"]:
-        state = "provisioned-committed" if version == device["committed"] else "provisioned-uncommitted"
-    elif version == device["pending"]:
-        state = "in-progress"
-    else:
-        state = _STATES.get(package["state"] if package["state"] == "added" else "", "present")
-    return state
+        return "committed" if version == device["committed"] else "active"
+    if version == device["pending"]:
+        return "pending"
+    return "added" if package["state"] == "added" else "inactive"
 
 
 def _filesystems(device: dict[str, Any]) -> etree._Element:
     tree = _Tree("platform-software-oper", "cisco-platform-software")
-    for number, supervisor in enumerate(device["supervisors"]):
+    for slot, supervisor in enumerate(device["supervisors"]):
         place = tree.below(tree.root, "q-filesystem")
-        tree.leaves(place, fru="fru-rp", slot=number, bay=0, chassis=-1)
-        total, free = supervisor["flashTotal"] // 1024, supervisor["flashFree"] // 1024
-        for name, primary in (("flash:", "true"), ("crashinfo:", "false")):
+        # Chassis -1, where install-oper says 1; the flash of a further member is named like flash-2: (nautobot-upgrades).
+        tree.leaves(place, fru="fru-rp", slot=slot, bay=0, chassis=-1)
+        partitions = [("flash:", supervisor), ("crashinfo:", supervisor)]
+        partitions += [(f"flash-{member['number']}:", member) for member in _list_members(device) if slot == 0]
+        for name, owner in partitions:
+            # Kilobytes (cisco-virtual-kubelet, swim/flash.json).
+            total, free = owner["flashTotal"] // 1024, owner["flashFree"] // 1024
             partition = tree.below(place, "partitions")
-            tree.leaves(partition, name=name, total_size=total, used_size=total - free, is_primary=primary)
-            tree.leaves(partition, is_writable="true")
+            tree.leaves(partition, name=name, total_size=total, used_size=total - free)
+            tree.leaves(partition, is_primary=str(name == "flash:").lower(), is_writable="true")
     return tree.root
 
 
 def _hardware(device: dict[str, Any], now: float) -> etree._Element:
     tree = _Tree("device-hardware-oper", "device-hardware-data")
     hardware = tree.below(tree.root, "device-hardware")
-    tree.leaves(tree.below(hardware, "device-system-data"), current_time=_moment(device, now))
-    members = [("chassis", serial) for serial in (*device.get("stackSerials", ()), device["serial"])]
-    for kind, serial in (*members, ("flash", "FLASH-0001")):
+    unsaved = str(device["runningConfig"] != device["startupConfig"]).lower()
+    tree.leaves(tree.below(hardware, "device-system-data"), current_time=_moment(device, now), unsaved_config=unsaved)
+    # One chassis for each member of a stack or StackWise Virtual pair (nautobot-upgrades).
+    members = [("chassis", member["serial"]) for member in (device, *_list_members(device))]
+    for index, (kind, serial) in enumerate((*members, ("flash", "FLASH-0001"))):
         item = tree.below(hardware, "device-inventory")
-        tree.leaves(
-            item, hw_type=f"hw-type-{kind}", hw_dev_index=0, part_number=device["platform"], serial_number=serial
-        )
+        tree.leaves(item, hw_type=f"hw-type-{kind}", hw_dev_index=index)
+        tree.leaves(item, part_number=device["platform"], serial_number=serial)
     return tree.root
 
 

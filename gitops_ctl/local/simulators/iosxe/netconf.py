@@ -83,7 +83,7 @@ class Session:
         hello = etree.fromstring(f'<hello xmlns="{NETCONF}"/>')
         capabilities = etree.SubElement(hello, f"{{{NETCONF}}}capabilities")
         both = fault.get("kind") != "base10"
-        names = [f"{_BASE}0", *([f"{_BASE}1"] if both else []), "urn:ietf:params:netconf:capability:startup:1.0"]
+        names = [f"{_BASE}0", *([f"{_BASE}1"] if both else [])]
         names += [f"{models.CISCO}{name}?module=Cisco-IOS-XE-{name}" for name in OPERATIONAL_MODULES]
         for name in names:
             etree.SubElement(capabilities, f"{{{NETCONF}}}capability").text = name
@@ -124,8 +124,12 @@ class Session:
             self._data(reply, trees, operation, fault)
         elif name == "get-config":
             store = etree.QName(operation.findall(f"{{{NETCONF}}}source/*")[0]).localname
+            if store != "running":
+                # No hello in vendor/cisco/xe of YangModels/yang offers :startup.
+                _add_error(reply, {"type": "protocol", "tag": "invalid-value", "message": f"no datastore {store}"})
+                return
             device = self._file.read()
-            self._data(reply, models.configuration(device, device[f"{store}Config"]), operation, fault)
+            self._data(reply, models.configuration(device, device["runningConfig"]), operation, fault)
         elif name == "install-commit" and etree.QName(operation).namespace == INSTALL_RPC:
             self._commit(reply, operation, fault)
         elif name == "close-session":

@@ -113,7 +113,8 @@ class SwitchSession:
         element = request.find(f"{BASE}{role}/*")
         name = "" if element is None else etree.QName(element).localname
         offered = ("running", "candidate") if "candidate:1.0" in self._switch.capabilities else ("running",)
-        if name not in offered and (name, role) != ("startup", "source"):
+        # No hello in vendor/cisco/xe of YangModels/yang offers :startup.
+        if name not in offered:
             raise RpcFailure("invalid-value", f"the switch has no such {role}")
         return name
 
@@ -121,7 +122,8 @@ class SwitchSession:
         subtree = request.find(f"{BASE}filter")
         wanted = None if subtree is None else {etree.QName(element).localname for element in subtree}
         now = self._switch.clock.wall().timestamp()
-        trees = filtered(models.operational_data(self._switch.operational, now=now, wanted=wanted), subtree)
+        device = self._switch.operational | {"runningConfig": datastores.running, "startupConfig": datastores.startup}
+        trees = filtered(models.operational_data(device, now=now, wanted=wanted), subtree)
         state = "".join(etree.tostring(tree, encoding="unicode") for tree in trees)
         return f"<data>{render_xml(datastores.running, None if subtree is None else list(subtree))}{state}</data>"
 

@@ -87,6 +87,7 @@ def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supe
         "platform": "C9300-48UXM",
         "mode": "install",
         "supervisors": [_supervisor(number, version) for number in range(supervisors)],
+        "members": [],  # of a stack, beside the active one; see `new_member`
         "packages": [{"version": version, "state": "committed", "file": "", "addedAt": 0}],
         "running": version,
         "committed": version,
@@ -110,6 +111,20 @@ def new_device(serial: str, *, version: str = "17.18.02.0.4112.1766116039", supe
         "faults": [],
         "sessions": {},
         "sessionLimit": 16,
+    }
+
+
+def new_member(serial: str, *, number: int, **settings: Any) -> dict[str, Any]:
+    """A further member of a stack. It follows the active one, unless `settings` say otherwise."""
+    return {
+        "serial": serial,
+        "number": number,
+        "flashTotal": FLASH,
+        "flashFree": 6 * 2**30,
+        "rejoinS": 0.0,  # it is missing for this long after each boot
+        "joinsAt": None,  # set while it is missing
+        "staysOn": "",  # the only version that it has, whatever the others install
+        **settings,
     }
 
 
@@ -138,6 +153,9 @@ def _uplinks() -> dict[str, Any]:
 
 def pass_time(device: dict[str, Any], now: float) -> None:
     """What is due by now happens: a commit that was asked for is done, an uncommitted version is left."""
+    for member in device.get("members", ()):
+        if member["joinsAt"] is not None and member["joinsAt"] <= now:
+            member["joinsAt"] = None
     committing, timer = device["committing"], device["autoAbort"]
     if committing is not None and committing["until"] <= now:
         commit(device)
@@ -162,6 +180,8 @@ def boot(device: dict[str, Any], version: str, *, now: float) -> None:
     """The device comes up with `version`; whether that is committed is not decided here."""
     device["previous"], device["running"], device["pending"] = device["running"], version, ""
     device["bootTime"] = now
+    for member in device.get("members", ()):
+        member["joinsAt"] = now + member["rejoinS"] if member["rejoinS"] else None
     for supervisor in device["supervisors"]:
         supervisor["running"] = supervisor["next"] = version
     for package in device["packages"]:

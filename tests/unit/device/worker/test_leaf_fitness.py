@@ -93,17 +93,12 @@ async def test_a_second_supervisor_that_is_gone_holds_back_its_install(build):
     await held_back(world, "StandbyUnavailable", ["Install"])
 
 
-async def test_a_startup_that_cannot_be_read_holds_back_as_well(build):
+async def test_an_unsaved_flag_that_cannot_be_read_holds_back_as_well(build):
     world = build()
     await world.grant()
-    after(
-        world,
-        "Install",
-        1,
-        lambda device: device["faults"].append(
-            {"for": "netconf", "kind": "error", "on": "startup", "times": 1000, "errors": [{"tag": "access-denied"}]}
-        ),
-    )
+    fault = {"for": "netconf", "kind": "partial", "on": "get", "times": 1000}
+    fault |= {"list": "data", "leaf": "unsaved-config"}
+    after(world, "Install", 1, lambda device: device["faults"].append(fault))
     await held_back(world, "UnsavedConfiguration", ["Install"])
 
 

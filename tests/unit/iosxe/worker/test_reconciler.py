@@ -3,7 +3,7 @@
 import pytest
 
 from gitops_ctl.iosxe.worker.status import FREE_REPAIRS
-from gitops_ctl.local.simulators.iosxe.state import new_device
+from gitops_ctl.local.simulators.iosxe.state import new_device, new_member
 from gitops_ctl.local.simulators.iosxe.switch import Fault
 from tests.support.config_worker import COMMIT, CONFIGS, build_vlans, find_condition, run_with_worker
 
@@ -247,7 +247,9 @@ def test_another_chassis_at_the_address_is_not_written_to(tmp_path):
     run_with_worker(tmp_path, story)
 
 
-@pytest.mark.parametrize("inventory", [{"stackSerials": ["FOC-0"]}, {"serial": ""}], ids=["stack", "no serial number"])
+@pytest.mark.parametrize(
+    "inventory", [{"members": [new_member("FOC-0", number=2)]}, {"serial": ""}], ids=["stack", "no serial number"]
+)
 def test_a_stack_and_a_device_without_serial_number_are_written_to(tmp_path, inventory):
     async def story(rig):
         rig.switch.operational |= inventory
