@@ -24,7 +24,7 @@ help:
 	@echo 'make bench         side-by-side measurements, as a table and as JSON'
 	@echo 'make soak          full sizes of what test scales down'
 	@echo 'make peers         builds the real components and runs the tests against them'
-	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR'
+	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR [YANG_OPER=DIR]'
 	@echo 'make docs          builds the documentation'
 
 .venv/.synced: uv.lock pyproject.toml tools/setup.sh
@@ -86,7 +86,8 @@ peers: test-tools .venv/.synced
 conformance: .venv/.synced
 	@test -f '$(YANG)/load-order.txt' || { echo 'make conformance: set YANG to the directory with load-order.txt and 17.15.1/ (YANG=$(YANG))' >&2; exit 2; }
 	@test -d '$(NAC)' || { echo 'make conformance: set NAC to a directory of Network as Code projects for IOS-XE (NAC=$(NAC))' >&2; exit 2; }
-	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(PYTEST) tests/conformance
+	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(if $(YANG_OPER),GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))') \
+		$(PYTEST) tests/conformance $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py)
 
 docs: .venv/.synced
 	@$(BIN)/mkdocs build --strict

@@ -50,14 +50,17 @@ class LibyangValidator:
 
     def find_error(self, native: etree._Element) -> str | None:
         """Return the first violation in a complete `<native>` tree (not an edit), or None if it is valid."""
+        return self._validate(native, _PARSE_STRICT | _PARSE_NO_STATE, _VALIDATE_NO_STATE | _VALIDATE_PRESENT)
+
+    def find_state_error(self, root: etree._Element) -> str | None:
+        """Return the first violation in a tree of operational data: names, types, keys, duplicates and `when`."""
+        return self._validate(root, _PARSE_STRICT, _VALIDATE_PRESENT)
+
+    def _validate(self, root: etree._Element, parse_options: int, validate_options: int) -> str | None:
         tree = c_void_p()
+        text = etree.tostring(root, encoding="utf-8", with_tail=False)
         failed = self._library.lyd_parse_data_mem(
-            self._context,
-            etree.tostring(native, encoding="utf-8", with_tail=False),
-            _FORMAT_XML,
-            _PARSE_STRICT | _PARSE_NO_STATE,
-            _VALIDATE_NO_STATE | _VALIDATE_PRESENT,
-            byref(tree),
+            self._context, text, _FORMAT_XML, parse_options, validate_options, byref(tree)
         )
         self._library.lyd_free_all(tree)
         return self._describe_error() if failed else None
