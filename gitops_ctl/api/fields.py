@@ -23,7 +23,9 @@ GroupName = Annotated[str, Field(max_length=253, pattern=patterns.OPTIONAL_NAME)
 
 CommitId = Annotated[str, Field(min_length=40, max_length=40, pattern=patterns.COMMIT)]
 Digest = Annotated[str, Field(min_length=71, max_length=71, pattern=patterns.DIGEST)]
-FolderPath = Annotated[str, Field(max_length=1024, pattern=patterns.FOLDER_PATH)]
+FolderPath = Annotated[
+    str, Field(max_length=1024, pattern=patterns.FOLDER_PATH), AfterValidator(patterns.normalize_folder)
+]
 FilePath = Annotated[str, Field(min_length=1, max_length=4096, pattern=patterns.FILE_PATH)]
 ObjectName = Annotated[str, Field(min_length=1, max_length=640)]
 """`<Kind>.<group>/<namespace>/<name>` of an object; without the namespace for cluster-scoped ones."""

@@ -26,6 +26,9 @@ CONFIG_GROUP: Final = "config.cisco.vk"
 """Group of the kind IOSXEConfig."""
 CONFIG_API_VERSION: Final = f"{CONFIG_GROUP}/v1alpha1"
 
+OWN_GROUPS: Final = frozenset({GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP})
+"""Groups of all kinds that gitops-ctl defines."""
+
 ANNOTATION_ALLOW_MASS_REMOVAL: Final = f"{CONFIG_GROUP}/allow-mass-removal"
 """On an IOSXEConfig: consent to remove many entries from the device; the value is the digest of the plan."""
 ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-change"

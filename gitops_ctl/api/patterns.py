@@ -56,7 +56,7 @@ OPTIONAL_UID: Final = r"^[-0-9a-zA-Z]*$"
 MOMENT: Final = f"^{_MOMENT}$"
 COMMIT_OR_MOMENT: Final = f"^([0-9a-f]{{40}}|{_MOMENT})$"
 FILE_PATH: Final = rf"^{_SEGMENT}(/{_SEGMENT})*$"
-FOLDER_PATH: Final = rf"^({_SEGMENT}(/{_SEGMENT})*)?$"
+FOLDER_PATH: Final = rf"^(\.|(\.?/)?({_SEGMENT}(/{_SEGMENT})*/?)?)$"
 GLOB: Final = r"^[^/!\x00-\x1f\x7f][^\x00-\x1f\x7f]*$"
 PRINTABLE: Final = r"^[!-~]+$"
 HTTPS: Final = r"^https://[!-~]+$"
@@ -121,7 +121,7 @@ MEANING: Final[Mapping[str, str]] = {
     MOMENT: "must be an RFC 3339 time such as 2026-11-30T08:00:00Z",
     COMMIT_OR_MOMENT: "must be a whole commit id, or an RFC 3339 time such as 2026-11-30T08:00:00Z",
     FILE_PATH: "must be a path relative to the root of the repository, without . and .. and without a leading or closing /",
-    FOLDER_PATH: "must be a path relative to the root of the repository, without . and .. and without a leading or closing /",
+    FOLDER_PATH: "must be a folder of the repository such as clusters/lab or ./clusters/lab/, without .. and //",
     GLOB: "must be relative to the root of the repository, and not negated",
     PRINTABLE: "must be printable ASCII without spaces",
     HTTPS: "must start with https:// and hold no spaces",
@@ -149,3 +149,8 @@ MEANING: Final[Mapping[str, str]] = {
     DURATION_PATTERN: "must be a duration such as 90s, 1m30s or 24h",
 }
 """What a refusal says instead of the pattern."""
+
+
+def normalize_folder(path: str) -> str:
+    """Return the one spelling of a `FOLDER_PATH`: `./app` and `app/` are `app`, and the root is empty."""
+    return "" if path == "." else path.removeprefix("./").strip("/")

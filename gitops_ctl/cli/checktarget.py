@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from gitops_ctl.documents.renderers import is_renderer_file
 from gitops_ctl.documents.tree import has_ignore_name, is_document_name, shown_name
 from gitops_ctl.documents.worktree import is_root, repository_root
 from gitops_ctl.git.program import ignored_by_git
@@ -94,6 +95,7 @@ def _names_from_stdin() -> list[str]:
         for name in names
         if is_document_name(name)
         or has_ignore_name(name)
+        or is_renderer_file(name)
         or name.endswith(_NAC_INPUT_SUFFIXES)
         or Path(name).is_symlink()
         or Path(name, ".git").exists()

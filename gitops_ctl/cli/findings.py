@@ -22,7 +22,7 @@ class Findings:
     Attributes:
         problems: in reading order; paths as they are shown.
         hidden: files that `.gitops-ctlignore` leaves out.
-        server_only: admission policies that only the API server evaluates.
+        server_only: admission policies and CEL rules that only the API server evaluates.
     """
 
     problems: tuple[Problem, ...]

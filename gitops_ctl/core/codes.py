@@ -34,7 +34,7 @@ class ErrorCode(enum.Enum):
     DOCUMENT_TOO_LARGE = Entry(1007, "document-too-large", "DocumentInvalid", "split the document")
     EXPANSION_LIMIT = Entry(1008, "expansion-limit", "DocumentInvalid", "write the document without nested aliases or Lists")
     NOT_AN_OBJECT = Entry(1009, "not-an-object", "DocumentInvalid", "give the document apiVersion, kind and metadata.name, or list its file in .gitops-ctlignore")
-    NOT_RESOLVED = Entry(1010, "not-resolved", "DocumentInvalid", "render it before the commit, or list its file in .gitops-ctlignore")
+    NOT_RESOLVED = Entry(1010, "not-resolved", "DocumentInvalid", "render it before the commit, and list the input in .gitops-ctlignore")
     ENCRYPTED = Entry(1011, "encrypted", "DocumentInvalid", "refer to a Secret by name; encrypted files are not supported yet")
     GENERATE_NAME = Entry(1012, "generate-name", "DocumentInvalid", "give the object a fixed metadata.name")
     DUPLICATE_IDENTITY = Entry(1013, "duplicate-identity", "DocumentInvalid", "keep one of the two declarations")

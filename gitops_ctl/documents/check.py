@@ -51,7 +51,7 @@ class Checker:
         found = self.catalog.check(document)
         if not any(problem.is_error for problem in found):
             found.extend(document.problem(flaw) for flaw in check_ours(document))
-        found.extend(check_rules(document))
+        found.extend((*document.remarks, *check_rules(document)))
         hold = hold_of(HoldQuestion(document.tree, before)) if before is not None else None
         if hold is not None:
             # It refuses no commit: what is missing may come in another one.

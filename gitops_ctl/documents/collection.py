@@ -6,10 +6,11 @@ Objects are independent: an error holds the object of its document and stops pru
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
+from itertools import chain
 from pathlib import Path
 
+from gitops_ctl.api.patterns import normalize_folder
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits, Place, load
 from gitops_ctl.documents.nacdata import drop_template_problems
 from gitops_ctl.documents.problem import Problem, in_reading_order
@@ -32,12 +33,13 @@ class DocumentSet:
         problems: errors, in reading order.
         warnings: warnings, in reading order.
         hidden: files that are left out by `.gitops-ctlignore`, by path.
-        hidden_ids: the objects that these files declare: kept, never pruned for being hidden (gitops.md, section 5.1).
+        hidden_ids: the objects that these files and `unrendered` declare: kept, never pruned for being hidden (gitops.md, section 5.1).
         hidden_broken: hidden files of which not every document could be read, so that they may declare more.
         git_only: trust policies and consents; checked, never applied.
         twins: further documents of an identity in other files; errors, unless each is of another Sync.
         units: the Syncs among the documents, when the set was put together by unit.
         data_files: files with raw Network as Code data.
+        unrendered: documents in the input of a renderer; never applied from this set, but a Sync of a subfolder may read them.
     """
 
     tree: str
@@ -52,6 +54,7 @@ class DocumentSet:
     twins: tuple[Document, ...] = ()
     units: Units = field(default_factory=Units)
     data_files: tuple[str, ...] = ()
+    unrendered: tuple[Document, ...] = ()
 
     @cached_property
     def by_id(self) -> Mapping[ObjectId, Document]:
@@ -93,8 +96,8 @@ def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = No
     Raises:
         OSError: the folder cannot be read.
     """
-    load_limits = limits or LoadLimits()
-    entries = [TreeFile(entry.path, entry.mode) for entry in scan(root, path=path.strip("/"))]
+    load_limits, path = limits or LoadLimits(), normalize_folder(path)
+    entries = [TreeFile(entry.path, entry.mode) for entry in scan(root, path=path)]
 
     def read(entry: TreeFile) -> bytes:
         return bytes_of(entry, root=root)
@@ -105,7 +108,7 @@ def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = No
     return assemble(
         FileReader(read, load_one),
         entries,
-        path=path.strip("/"),
+        path=path,
         control=[TreeFile(entry.path, entry.mode) for entry in control_files(root)],
     )
 
@@ -137,6 +140,7 @@ def assemble(
     )
     loaded = [reader.load(entry) for entry in (*selection.files, *control)]
     hidden = {entry.path: reader.load(entry) for entry in selection.hidden}
+    unrendered = tuple(document for entry in selection.unrendered for document in reader.load(entry).documents)
     found = [document for one in loaded for document in one.documents]
     git_only = [document for document in found if _is_git_only(document)]
     documents, twins, repeated = _split_repeated(
@@ -144,7 +148,7 @@ def assemble(
         units=units,
     )
     data_files, in_files = _split_data(reader, (*selection.files, *control), loaded)
-    problems = in_reading_order(in_charts((*selection.problems, *in_files, *repeated)))
+    problems = in_reading_order((*selection.problems, *in_files, *repeated))
     return DocumentSet(
         tree=tree,
         path=path,
@@ -152,7 +156,7 @@ def assemble(
         problems=tuple(problem for problem in problems if problem.is_error),
         warnings=tuple(problem for problem in problems if not problem.is_error),
         hidden=tuple(hidden),
-        hidden_ids=frozenset(document.id for one in hidden.values() for document in one.documents),
+        hidden_ids=frozenset(one.id for one in chain(unrendered, *(file.documents for file in hidden.values()))),
         hidden_broken=frozenset(
             file for file, one in hidden.items() if any(problem.is_error for problem in one.problems)
         ),
@@ -160,6 +164,7 @@ def assemble(
         twins=twins,
         units=units,
         data_files=data_files,
+        unrendered=unrendered,
     )
 
 

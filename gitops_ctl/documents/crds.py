@@ -8,12 +8,13 @@ from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, objects_at, text_at
 from gitops_ctl.documents.gopatterns import is_refused
 from gitops_ctl.documents.kindschema import KindSchema
-from gitops_ctl.documents.openapi import children_of, json_schema
+from gitops_ctl.documents.openapi import RULES, children_of, json_schema
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.shape import Flaw
 
 CRD: Final = GroupKind("apiextensions.k8s.io", "CustomResourceDefinition")
 
+_AT_ROOT: Final = (RULES, "oneOf", "not")
 _METADATA: Final[JsonObject] = {
     "type": "object",
     "properties": {
@@ -50,7 +51,8 @@ def schema_of(crd: JsonObject, gvk: GroupVersionKind) -> KindSchema | None:
                 name: one for name, one in object_at(root, "properties").items() if name not in ("metadata", "status")
             }
             namespaced = text_at(crd, "spec", "scope") == "Namespaced"
-            return KindSchema(gvk, custom_schema(root), namespaced, defaults={"properties": applied})
+            defaults: JsonObject = {"properties": applied} | {name: root[name] for name in _AT_ROOT if name in root}
+            return KindSchema(gvk, custom_schema(root), namespaced, defaults=defaults)
     return None
 
 

@@ -4,12 +4,13 @@ Reading YAML holds the interpreter's lock, so threads would not help.
 """
 
 import os
-from collections.abc import Iterable, Mapping, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.collector import pause_collector
 from gitops_ctl.core.errors import Refused
@@ -17,8 +18,10 @@ from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.checkcache import digest_of
 from gitops_ctl.documents.filereport import FileReport
-from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.documents.loader import Document, Loaded, load
+from gitops_ctl.documents.problem import Problem
 from gitops_ctl.documents.references import Node, references_of
+from gitops_ctl.documents.rules import CONSENT_FOLDER
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, POLICY_KINDS
 from gitops_ctl.documents.unitcheck import UnitChecker
 from gitops_ctl.documents.units import OldVersions, Units
@@ -77,8 +80,11 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
 
 
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
-    with pause_collector(), _judge(inputs) as judge:
-        checker = UnitChecker(inputs.units, crds=inputs.crds, spare_crds=inputs.spare_crds, policies=judge)
+    with (
+        pause_collector(),
+        _judge(inputs) as judge,
+        closing(UnitChecker(inputs.units, crds=inputs.crds, spare_crds=inputs.spare_crds, policies=judge)) as checker,
+    ):
         reports = []
         for path in paths:
             unanswered = judge.unanswered if judge else 0
@@ -100,8 +106,11 @@ def _check_file(path: str, checker: UnitChecker, inputs: CheckInputs) -> FileRep
     data = (inputs.root / path).read_bytes()
     loaded = load(data, file=path)
     found = list(loaded.problems)
+    checker.server_only.clear()
     for document in loaded.documents:
         found.extend(checker.check(document, before=inputs.accepted.of(document) if inputs.accepted else None))
+    if not any(problem.is_error for problem in found):
+        found.extend(_check_control_file(path, loaded))
     applied = [document for document in loaded.documents if document.id.group_kind not in GIT_ONLY_KINDS]
     return FileReport(
         path=path,
@@ -112,7 +121,20 @@ def _check_file(path: str, checker: UnitChecker, inputs: CheckInputs) -> FileRep
         documents=len(loaded.documents),
         lasts_s=_TRUST_LASTS_S if any(document.id.kind == "TrustPolicy" for document in loaded.documents) else None,
         is_data=loaded.is_data,
+        server_only=tuple(sorted(checker.server_only)),
     )
+
+
+def _check_control_file(path: str, loaded: Loaded) -> Iterator[Problem]:
+    """The trust policy and a consent are found by their paths, so these files have to hold what the path promises."""
+    kinds = [document.id.kind for document in loaded.documents if document.id.group_kind in GIT_ONLY_KINDS]
+    content = ", ".join(document.id.kind for document in loaded.documents[:5]) or "no document"
+    if path == POLICY_PATH and (kinds != ["TrustPolicy"] or len(loaded.documents) > 1):
+        message = f"the file must hold exactly one TrustPolicy, and holds {content}: its commit would be refused"
+        yield Problem(ErrorCode.POLICY_INVALID, message, path, 1, 1, hint="restore the policy from Git")
+    elif path.startswith(f"{CONSENT_FOLDER}/") and "Consent" not in kinds:
+        hint = "write it again with `gitops-ctl consent`, or delete it"
+        yield Problem(ErrorCode.MISPLACED, "the file holds no Consent", path, 1, 1, hint=hint, severity="warning")
 
 
 def served_crd(tree: JsonObject) -> Document:

@@ -19,6 +19,7 @@ class Row(NamedTuple):
     lines: tuple[int, ...]
     documents: int
     is_data: bool = False
+    server_only: tuple[str, ...] = ()
 
 
 class FileReport(NamedTuple):
@@ -32,6 +33,7 @@ class FileReport(NamedTuple):
         documents: how many there are, Git-only ones included.
         lasts_s: how long it may be taken over; None for as long as the bytes are the same.
         is_data: the file holds raw Network as Code data.
+        server_only: rules about its documents that only the API server can evaluate.
     """
 
     path: str
@@ -42,10 +44,11 @@ class FileReport(NamedTuple):
     documents: int
     lasts_s: int | None = None
     is_data: bool = False
+    server_only: tuple[str, ...] = ()
 
     def to_row(self) -> Row:
         problems = tuple(map(encode_problem, self.problems))
-        return Row(self.digest, problems, self.nodes, self.lines, self.documents, self.is_data)
+        return Row(self.digest, problems, self.nodes, self.lines, self.documents, self.is_data, self.server_only)
 
 
 def report_from(path: str, *, row: Row) -> FileReport:
@@ -55,7 +58,9 @@ def report_from(path: str, *, row: Row) -> FileReport:
         KeyError: it names a code that there is not.
     """
     problems = tuple(decode_problem(path, one) for one in row.problems) if row.problems else ()
-    return FileReport(path, row.digest, problems, row.nodes, row.lines, row.documents, None, row.is_data)
+    return FileReport(
+        path, row.digest, problems, row.nodes, row.lines, row.documents, None, row.is_data, row.server_only
+    )
 
 
 def encode_problem(one: Problem) -> ProblemRow:

@@ -11,8 +11,10 @@ from dataclasses import dataclass
 from threading import Lock
 from typing import Final
 
+from gitops_ctl.api.patterns import normalize_folder
 from gitops_ctl.documents.collection import DocumentSet, FileReader, assemble, first_errors, load_directory
 from gitops_ctl.documents.loader import Loaded, LoadLimits, load
+from gitops_ctl.documents.renderers import list_candidates_above
 from gitops_ctl.documents.tree import TreeFile
 from gitops_ctl.git.entries import DIRECTORY
 from gitops_ctl.git.store import ObjectStore
@@ -105,14 +107,14 @@ def load_set(
     limits: LoadLimits | None = None,
     tree_limits: TreeLimits = DEFAULT_LIMITS,
 ) -> DocumentSet:
-    """The documents of one Git tree below `path`; slashes at its ends do not count.
+    """The documents of one Git tree below `path`; a leading ./ and slashes at its ends do not count.
 
     Raises:
         NotFound: the tree, an object in it, or the path is not there.
         Refused: the tree is malformed, or larger than `tree_limits` (gitops.md, section 22.1).
     """
     load_limits = limits or LoadLimits()
-    folder = path.strip("/")
+    folder = normalize_folder(path)
     key, dropped = (tree, folder, load_limits), cache.dropped
     known = cache.known_set(key, limits=tree_limits)
     if known is not None:
@@ -121,6 +123,8 @@ def load_set(
     with cache.walking:
         walked = walk_tree(store, tree, path=folder, limits=tree_limits, known=cache.folders)
         entries = [TreeFile(*entry) for entry in walked]
+    above = ((name, entry_at(store, tree, name)) for name in list_candidates_above(folder))
+    entries += [TreeFile(name, entry.mode, entry.id) for name, entry in above if entry is not None and entry.is_file]
 
     def read(entry: TreeFile) -> bytes:
         return store.blob(entry.id)

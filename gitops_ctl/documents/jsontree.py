@@ -1,22 +1,45 @@
-"""Reads a `.json` file under the same rules as YAML.
+"""Reads JSON with a JSON parser, under the same rules as YAML.
 
-The fast reader finds out that something is wrong; the YAML walk, which keeps places, says where.
+The parser keeps no positions, so the YAML walk is asked where a refused value is.
 """
 
 import json
+import re
 from typing import Final
 
 from gitops_ctl.core.canonical import MAX_SAFE_INTEGER
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonValue
+from gitops_ctl.documents.nulls import remove_nulls
 from gitops_ctl.documents.scalars import NotJsonError, json_number
 from gitops_ctl.documents.yamltree import Finding, Tree, TreeLimits, read_tree
 
 _LONGEST_INTEGER: Final = len(str(MAX_SAFE_INTEGER)) + 1
+_BLANKS: Final = re.compile(r"[ \t\r\n]*")
 
 
 class _IrregularError(ValueError):
-    """Readable JSON that the rules refuse, or that needs the slower walk."""
+    """Readable JSON that the rules refuse."""
+
+
+def split_json(text: bytes) -> list[bytes]:
+    """Cut a stream of JSON values, as `jq` writes it, before each value.  The last piece takes what is not JSON."""
+    source, decoder = text.decode(), json.JSONDecoder()
+    starts = [0]
+    place = _skip_blanks(source, 0)
+    try:
+        while (place := _skip_blanks(source, decoder.raw_decode(source, place)[1])) < len(source):
+            if source[place] != "{":
+                break
+            starts.append(place)
+    except (ValueError, RecursionError):
+        pass  # read_json reports it
+    return [source[start:end].encode() for start, end in zip(starts, [*starts[1:], None], strict=True)]
+
+
+def _skip_blanks(source: str, place: int) -> int:
+    blanks = _BLANKS.match(source, place)
+    return blanks.end() if blanks else place
 
 
 def read_json(text: bytes, *, limits: TreeLimits) -> Tree:
@@ -37,18 +60,16 @@ def read_json(text: bytes, *, limits: TreeLimits) -> Tree:
         return Tree(None, 1, (Finding(ErrorCode.YAML_SYNTAX, message, "", error.lineno, error.colno),))
     except (_IrregularError, NotJsonError, UnicodeDecodeError, RecursionError) as error:
         tree = read_tree(text, limits=limits)
-        if tree.findings or tree.nulls:
+        if tree.findings and tree.findings[0].code is not ErrorCode.YAML_SYNTAX:
             return tree
         return Tree(None, 1, (Finding(ErrorCode.YAML_SYNTAX, f"not JSON: {error}", "", 1, 1),))
-    return Tree(value, 1, ())
+    return Tree(value, 1, (), tuple(remove_nulls(value)) if b"null" in text else ())
 
 
 def _members(pairs: list[tuple[str, JsonValue]]) -> dict[str, JsonValue]:
     members = dict(pairs)
     if len(members) != len(pairs):
         raise _IrregularError("a key appears twice")
-    if None in members.values():
-        raise _IrregularError("a member is null")
     return members
 
 

@@ -17,7 +17,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, text_at
 from gitops_ctl.documents.merge_keys import MergeKeys, merge_keys_of
-from gitops_ctl.documents.openapi import IPV4
+from gitops_ctl.documents.openapi import FORMATS, IPV4, RULES, has_keyword
 from gitops_ctl.documents.pointer import pointer_of, steps_of
 from gitops_ctl.documents.problem import Severity
 from gitops_ctl.documents.shape import Flaw, type_name
@@ -37,6 +37,9 @@ _TYPE_NAMES: Final[Mapping[str, str]] = {
     "object": "a mapping",
     "string": "a string",
 }
+_FORMAT_CAUSES: Final = {pattern: f"is not of the format {name}" for name, pattern in FORMATS.items()} | {
+    IPV4: "is no IPv4 address"
+}
 _FROM_THE_SERVER: Final = (Kind.AdditionalProperties, Kind.Enum, Kind.Required)
 """What a newer server may see differently for its own kinds."""
 
@@ -53,7 +56,7 @@ class KindSchema:
         schema: self-contained; references point into its `$defs`.
         namespaced: None when it is not known.
         lenient: what a newer server may allow is a warning.
-        defaults: the OpenAPI schema whose defaults the server fills in before it validates.
+        defaults: the OpenAPI schema whose defaults the server fills in before it validates, and whose CEL rules it evaluates.
     """
 
     gvk: GroupVersionKind
@@ -70,15 +73,31 @@ class KindSchema:
     def _merge_keys(self) -> MergeKeys | None:
         return merge_keys_of(self.schema)
 
+    @cached_property
+    def _defaults_can_invalidate(self) -> bool:
+        return has_keyword(self.defaults or EMPTY, "oneOf", "not")
+
+    @cached_property
+    def has_cel_rules(self) -> bool:
+        return has_keyword(self.defaults or EMPTY, RULES)
+
+    def fill_defaults(self, tree: JsonObject) -> JsonObject:
+        """The object as the server validates it.
+
+        Raises:
+            SchemaRefusedError: with its defaults it is too large.
+        """
+        filled = _with_defaults(tree, self.defaults or EMPTY, iter(range(_MOST_DEFAULT_STEPS, 0, -1)))
+        return filled if isinstance(filled, Mapping) else tree
+
     def flaws(self, tree: JsonObject, *, nulls: Iterable[str] = ()) -> Iterator[Flaw]:
         """What is wrong with an object of this kind.
 
         Raises:
             SchemaRefusedError: the schema cannot be used.
         """
-        if not self._validator.is_valid(tree):
-            filled = _with_defaults(tree, self.defaults or EMPTY, iter(range(_MOST_DEFAULT_STEPS, 0, -1)))
-            for number, error in enumerate(self._validator.iter_errors(filled)):
+        if self._defaults_can_invalidate or not self._validator.is_valid(tree):
+            for number, error in enumerate(self._validator.iter_errors(self.fill_defaults(tree))):
                 if number >= MOST_FLAWS:
                     break
                 yield from self._of_error(error)
@@ -193,7 +212,7 @@ def _message(error: jsonschema_rs.ValidationError) -> str:
         case Kind.Constant(expected_value=value):
             cause = f"is not {_listed([value])}"
         case Kind.Pattern(pattern):
-            cause = "is no IPv4 address" if pattern == IPV4 else f"does not match {pattern[:120]}"
+            cause = _FORMAT_CAUSES.get(pattern) or f"does not match {pattern[:120]}"
         case Kind.AnyOf(context) | Kind.OneOfNotValid(context):
             cause = f"has none of the allowed forms{_closest(context)}"
         case Kind.OneOfMultipleValid():

@@ -10,18 +10,19 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, NamedTuple
 
+from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, object_at, text_at
-from gitops_ctl.documents.charts import CHART_FILE, RENDER_FIRST
-from gitops_ctl.documents.jsontree import read_json
+from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, text_at
+from gitops_ctl.documents.jsontree import read_json, split_json
 from gitops_ctl.documents.nacdata import is_data_file, is_terraform_file
 from gitops_ctl.documents.nulls import restore_nulls
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.positions import locate, scalar_text
 from gitops_ctl.documents.problem import Problem
 from gitops_ctl.documents.redaction import is_sensitive, sure_part
+from gitops_ctl.documents.renderers import RENDER_FIRST
 from gitops_ctl.documents.shape import Flaw, Shaped, is_list, shape
 from gitops_ctl.documents.yamltree import Finding, Tree, TreeLimits, read_tree
 
@@ -86,6 +87,8 @@ class Document:
         offset: lines of the file before `text`.
         base: pointer of the object inside the document; not empty for an entry of a List.
         nulls: pointers of members that were written as null and are left out.
+        remarks: findings about the text that are reported when the document is checked.  The trust verifier still sees
+            such a document, so they never change the verdict on a commit.
     """
 
     file: str
@@ -99,6 +102,7 @@ class Document:
     offset: int = 0
     base: str = ""
     nulls: tuple[str, ...] = ()
+    remarks: tuple[Problem, ...] = ()
 
     @property
     def place(self) -> Place:
@@ -177,8 +181,9 @@ def load(data: bytes, *, file: str, blob: str = "", limits: LoadLimits | None = 
         return Loaded((), (refusal,))
     reading = _Reading(file=file, blob=blob, limits=limits)
     if file.endswith(".json"):
-        if data.strip():
-            reading.add(_Part(data.removeprefix(_BOM), 0), read_json(data.removeprefix(_BOM), limits=limits.tree))
+        if data.removeprefix(_BOM).strip():
+            for part, tree in _read_json_stream(_Part(data.removeprefix(_BOM), 0), limits.tree):
+                reading.add(part, tree)
     else:
         for part in _parts(data.removeprefix(_BOM)):
             reading.read(part)
@@ -195,7 +200,7 @@ def _refusal(data: bytes, *, file: str, limits: LoadLimits) -> Problem | None:
         return Problem(ErrorCode.PATH_REFUSED, "the file is a Git LFS pointer; its content is not in Git", file, 1, 1)
     if name.lower() in _KUSTOMIZATION:
         return Problem(ErrorCode.NOT_RESOLVED, "a kustomization is input of Kustomize", file, 1, 1, hint=RENDER_FIRST)
-    if name == CHART_FILE:
+    if name == "Chart.yaml":
         return Problem(ErrorCode.NOT_RESOLVED, "the folder is a Helm chart", file, 1, 1, hint=RENDER_FIRST)
     try:
         data.decode()
@@ -226,6 +231,33 @@ def _parts(data: bytes) -> Iterator[_Part]:
         offset += data.count(b"\n", start, cut)
         start = cut
     yield _Part(data[start:], offset)
+
+
+def _read_json_stream(whole: _Part, limits: TreeLimits) -> Iterator[tuple[_Part, Tree]]:
+    offset = whole.offset
+    for text in split_json(whole.text):
+        yield _Part(text, offset), read_json(text, limits=limits)
+        offset += text.count(b"\n")
+
+
+def _reread(part: _Part, limits: TreeLimits) -> list[tuple[_Part, Tree]]:
+    """Read a text that strict YAML refuses as kubectl would: as JSON, or as relaxed YAML.  Empty if strict YAML decides.
+
+    It does for the kinds of gitops-ctl.  Their changes need approvals and consents, so finding one in a file that used to
+    be unreadable would turn an accepted history into a refused one.
+    """
+    found = [(part, read_tree(part.text, limits=limits, relaxed=True))]
+    unmarked = _Part(b"   " + part.text[3:], part.offset) if part.text.startswith(b"---") else part
+    if found[0][1].findings and unmarked.text.lstrip().startswith(b"{"):
+        stream = list(_read_json_stream(unmarked, limits))
+        found = found if any(tree.findings for _, tree in stream) else stream
+    return [] if any(_has_own_kind(tree.value) for _, tree in found) else found
+
+
+def _has_own_kind(value: JsonValue) -> bool:
+    if not isinstance(value, dict):
+        return False
+    return GroupVersionKind.of(value).group in OWN_GROUPS or any(map(_has_own_kind, list_at(value, "items")))
 
 
 def _only_directives(text: bytes) -> bool:
@@ -259,9 +291,11 @@ class _Reading:
             return
         bounds = self._limits.tree
         own = self._limits.growth * len(text)
-        tree = read_tree(text, limits=TreeLimits(bounds.depth, min(bounds.size, own + self._spare)))
-        self._spare -= max(0, min(tree.size - own, self._spare))
-        self.add(_Part(text, part.offset), tree)
+        limits, part = TreeLimits(bounds.depth, min(bounds.size, own + self._spare)), _Part(text, part.offset)
+        strict = read_tree(text, limits=limits)
+        for piece, tree in (strict.findings and _reread(part, limits)) or [(part, strict)]:
+            self._spare -= max(0, min(max(tree.size, strict.size) - own, self._spare))
+            self.add(piece, tree)
 
     def add(self, part: _Part, tree: Tree) -> None:
         """Take over what one document holds."""
@@ -271,11 +305,13 @@ class _Reading:
         if tree.findings:
             shaped = shape(tree.value) if isinstance(tree.value, dict) else Shaped(None, ())
             name = None if shaped.tree is None or is_list(tree.value) else ObjectId.of(shaped.tree)
-            for finding in tree.findings:
-                self._report_finding(_discreet(finding, tree.value), offset=part.offset, name=name)
+            self.problems += (self._locate(one, tree, offset=part.offset, name=name) for one in tree.findings)
             return
-        line = part.offset + tree.line
+        line, first = part.offset + tree.line, len(self.documents)
         self._add_value(tree.value, part=part, line=line, base=(), nulls=tree.nulls)
+        if tree.remarks:
+            remarks = [self._locate(one, tree, offset=part.offset, name=None) for one in tree.remarks]
+            self.documents[first:] = [_add_remarks(one, remarks) for one in self.documents[first:]]
 
     def _add_value(
         self, value: JsonValue, *, part: _Part, line: int, base: tuple[str | int, ...], nulls: tuple[str, ...]
@@ -321,26 +357,33 @@ class _Reading:
             own = tuple(inside.get(str(place), ()))
             self._add_value(item, part=part, line=line, base=(*base, "items", place), nulls=own)
 
-    def _report_finding(self, finding: Finding, *, offset: int, name: ObjectId | None) -> None:
+    def _locate(self, finding: Finding, tree: Tree, *, offset: int, name: ObjectId | None) -> Problem:
+        finding = _discreet(finding, tree.value)
         message = finding.message
         if finding.other_line:
             message += f", first on line {finding.other_line + offset}"
-        self.problems.append(
-            Problem(
-                code=finding.code,
-                message=message,
-                file=self._file,
-                line=finding.line + offset,
-                column=finding.column,
-                document=self._index,
-                pointer=finding.pointer,
-                hint=finding.hint,
-                object=name,
-            )
+        return Problem(
+            code=finding.code,
+            message=message,
+            file=self._file,
+            line=finding.line + offset,
+            column=finding.column,
+            document=self._index,
+            pointer=finding.pointer,
+            hint=finding.hint,
+            severity=finding.severity,
+            object=name,
         )
 
     def _report(self, code: ErrorCode, message: str, *, line: int, column: int) -> None:
         self.problems.append(Problem(code, message, self._file, line, column, self._index))
+
+
+def _add_remarks(document: Document, remarks: list[Problem]) -> Document:
+    """Every entry of a List gets the first error, wherever it is: an alias may have carried it there."""
+    inside = [one for one in remarks if one.pointer.startswith(f"{document.base}/") or not document.base]
+    chosen = dict.fromkeys([*inside, *[one for one in remarks if one.is_error][:1]])
+    return replace(document, remarks=tuple(replace(one, object=document.id) for one in chosen))
 
 
 def _discreet(finding: Finding, value: JsonValue) -> Finding:

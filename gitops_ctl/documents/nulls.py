@@ -8,14 +8,12 @@ from collections.abc import Iterable
 from copy import deepcopy
 from typing import Final
 
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
+from gitops_ctl.api.names import OWN_GROUPS
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue
 from gitops_ctl.documents.pointer import pointer_of, steps_of
 
-_INTERPRETED_GROUPS: Final = frozenset(
-    {GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP, "kueue.x-k8s.io"}
-)
+_INTERPRETED_GROUPS: Final = OWN_GROUPS | {"kueue.x-k8s.io"}
 
 
 def remove_nulls(value: JsonValue, steps: tuple[str | int, ...] = ()) -> list[str]:

@@ -13,6 +13,7 @@ from gitops_ctl.documents.gopatterns import for_validator
 
 LIST_TYPE: Final = "x-kubernetes-list-type"
 LIST_KEYS: Final = "x-kubernetes-list-map-keys"
+RULES: Final = "x-kubernetes-validations"
 _PRESERVE: Final = "x-kubernetes-preserve-unknown-fields"
 _INT_OR_STRING: Final = "x-kubernetes-int-or-string"
 _EMBEDDED: Final = "x-kubernetes-embedded-resource"
@@ -26,6 +27,14 @@ _BASE64: Final = r"^[A-Za-z0-9+/\r\n]*={0,2}[\r\n]*$"
 _OCTET: Final = "0*(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])"
 IPV4: Final = rf":|^{_OCTET}(\.{_OCTET}){{3}}$"
 """The server takes leading zeros, and an address of IPv6 that ends in one of IPv4."""
+FORMATS: Final[Mapping[str, str]] = {
+    "ipv4": IPV4,
+    "ipv6": r"^[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*$",
+    "cidr": r"^([0-9]+(\.[0-9]+){3}|[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)/[0-9]+$",
+    "date": r"^[0-9]{4}-[0-9]{2}-[0-9]{2}$",
+    "uuid": r"^[0-9A-Fa-f]{8}(-?[0-9A-Fa-f]{4}){3}-?[0-9A-Fa-f]{12}$",
+}
+"""A pattern that every value of a format matches; the server checks the rest."""
 _BRANCHES: Final = ("allOf", "anyOf", "oneOf")
 
 
@@ -64,8 +73,8 @@ def _add_pattern(schema: dict[str, JsonValue], node: JsonObject) -> None:
     pattern = for_validator(written) if isinstance(written, str) else None
     if pattern is not None:
         schema["pattern"] = pattern
-    elif node.get("format") == "ipv4":
-        schema["pattern"] = IPV4
+    elif text_at(node, "format") in FORMATS:
+        schema["pattern"] = FORMATS[text_at(node, "format")]
 
 
 def _add_type(schema: dict[str, JsonValue], node: JsonObject) -> None:
@@ -132,7 +141,9 @@ def _add_branches(schema: dict[str, JsonValue], node: JsonObject) -> None:
             schema[name] = branches
     # A branch that allows more here than on the server would make these two allow less.
     if "oneOf" in schema and not all(map(_is_exact, objects_at(node, "oneOf"))):
-        schema["allOf"] = [*list_at(schema, "allOf"), {"anyOf": schema.pop("oneOf")}]
+        exact: list[JsonValue] = [json_schema(one, closed=False) for one in objects_at(node, "oneOf") if _is_exact(one)]
+        at_most_one: list[JsonValue] = [{"oneOf": [*exact, {"not": {"anyOf": exact}}]}] if len(exact) > 1 else []
+        schema["allOf"] = [*list_at(schema, "allOf"), {"anyOf": schema.pop("oneOf")}, *at_most_one]
     negated = node.get("not")
     if isinstance(negated, Mapping) and _is_exact(negated):
         schema["not"] = json_schema(negated, closed=False)
@@ -143,6 +154,13 @@ def _is_exact(node: JsonObject) -> bool:
     if "format" in node or isinstance(node.get("multipleOf"), float) or for_validator(text_at(node, "pattern")) is None:
         return False
     return all(_is_exact(below) for _, below in children_of(node))
+
+
+def has_keyword(node: JsonObject, *keywords: str) -> bool:
+    """Whether a schema, or one below it, has one of the keywords."""
+    return any(word in node for word in keywords) or any(
+        has_keyword(below, *keywords) for _, below in children_of(node)
+    )
 
 
 def children_of(node: JsonObject) -> Iterator[tuple[tuple[str | int, ...], JsonObject]]:

@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
-from gitops_ctl.documents.charts import in_charts
 from gitops_ctl.documents.checkcache import CheckCache, StoredRun, digest_of, program_key
 from gitops_ctl.documents.filereport import FileReport
 from gitops_ctl.documents.nacdata import drop_template_problems
@@ -95,12 +94,14 @@ class _Files:
 
     Attributes:
         hidden: read for the objects they declare; their findings do not count.
+        unrendered: those of `hidden` that are input of a renderer, not ignored.
         digests: of all files, by path.
         crds, syncs: the files that hold CustomResourceDefinitions, and Syncs.
     """
 
     shown: list[WorkFile] = field(default_factory=list)
     hidden: list[WorkFile] = field(default_factory=list)
+    unrendered: frozenset[str] = frozenset()
     problems: list[Problem] = field(default_factory=list)
     units: Units = field(default_factory=Units)
     digests: dict[str, str] = field(default_factory=dict)
@@ -149,12 +150,12 @@ def _build_report(
     )
     problems = _with_between(request, shown, hidden, [*files.problems, *in_files], files.units)
     return CheckReport(
-        problems=in_reading_order(_with_reader(one, files.units) for one in in_charts(problems)),
-        files=len(shown),
+        problems=in_reading_order(_with_reader(one, files.units) for one in problems),
+        files=len(shown) + len(files.unrendered),
         documents=sum(report.documents for report in shown),
         checked=checked,
-        hidden=tuple(file.path for file in files.hidden),
-        server_only=_server_only(request),
+        hidden=tuple(file.path for file in files.hidden if file.path not in files.unrendered),
+        server_only=(*_server_only(request), *sorted({name for one in shown for name in one.server_only})),
         data_files=data_files,
         config_files=tuple(report.path for report in _having(shown, lambda node: node.id.kind == "IOSXEConfig")),
     )
@@ -172,7 +173,11 @@ def _find(request: CheckRequest, stored: StoredRun) -> _Files:
     read, note = partial(bytes_of, root=root), partial(_note, found, root, stored)
     entries = {one.path: one for folder in request.folders for one in scan(root, path=folder, without=request.without)}
     chosen, found.units = select_as_syncs(entries.values(), paths=request.folders, read=read, syncs_in=note)
-    found.shown, found.hidden, found.problems = list(chosen.files), list(chosen.hidden), list(chosen.problems)
+    found.shown, found.problems = list(chosen.files), list(chosen.problems)
+    found.hidden, found.unrendered = (
+        [*chosen.hidden, *chosen.unrendered],
+        frozenset(one.path for one in chosen.unrendered),
+    )
     if "" in request.folders:
         found.shown.extend(one for one in control_files(root) if one.path not in found.digests)
         found.problems.extend(filter(None, (path_problem(link, read=read) for link in control_links(root))))

@@ -11,6 +11,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.jsonvalue import object_at, text_at
 from gitops_ctl.documents.annotations import check_annotations
+from gitops_ctl.documents.foreign import check_foreign
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.problem import Problem
 from gitops_ctl.documents.shape import Flaw
@@ -35,7 +36,7 @@ def register_general_check(check: Check) -> None:
 
 def check_rules(document: Document) -> list[Problem]:
     """What the rules of its kind, and those for every kind, say about a document."""
-    flaws = list(check_annotations(document.tree))
+    flaws = [*check_annotations(document.tree), *check_foreign(document)]
     for check in (*_CHECKS.get(document.id.group_kind, ()), *_GENERAL):
         flaws.extend(check(document))
     return [document.problem(flaw) for flaw in flaws]

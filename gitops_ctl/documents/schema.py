@@ -7,29 +7,21 @@ somebody else, so they are a warning.
 import re
 from collections.abc import Iterable, Iterator
 
-from gitops_ctl.api import patterns
-from gitops_ctl.api.names import API_VERSION, CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
+from gitops_ctl.api.names import API_VERSION, GROUP, ICHOR_GROUP, OWN_GROUPS
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupVersionKind
-from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.documents.builtin import builtin_kinds
 from gitops_ctl.documents.crds import CRD, crd_flaws, kinds_of, schema_of
 from gitops_ctl.documents.kindschema import KindSchema, SchemaRefusedError
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.documents.pointer import pointer_of
-from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.problem import Problem, Severity
+from gitops_ctl.documents.serverrules import check_server_rules
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, Flaw
 
-_OUR_GROUPS = (GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OPS_GROUP, CONFIG_GROUP)
-_DNS_NAMED = {
-    "": ("ConfigMap", "Namespace", "PersistentVolumeClaim", "Pod", "Secret", "Service", "ServiceAccount"),
-    "apps": ("DaemonSet", "Deployment", "StatefulSet"),
-    "batch": ("CronJob", "Job"),
-    "networking.k8s.io": ("Ingress", "NetworkPolicy"),
-}
-"""Kinds whose names are those of DNS, as are those of all custom kinds; others, such as roles, allow more."""
-_BYTES = {"v1/Secret": "data", "v1/ConfigMap": "binaryData"}
+_REMOVED_GROUP = "extensions"
+"""Its kinds moved to other groups, and Kubernetes 1.22 stopped serving it."""
 
 
 class SchemaCatalog:
@@ -87,15 +79,17 @@ class SchemaCatalog:
             return
         if document.id.group_kind == CRD:
             yield from crd_flaws(document.tree)
+        if not self._lenient:
+            yield from check_server_rules(document.tree, document.gvk, is_custom=document.gvk in self._crds)
         schema = self.schema_of(document.gvk)
         if schema is None:
             yield self._unknown(document.gvk)
             return
         if schema.namespaced is False and document.id.namespace:
             message = f"{document.gvk.kind} is cluster-scoped and has no namespace"
-            yield Flaw(ErrorCode.SCHEMA, message, "/metadata/namespace", "remove the namespace")
-        if not self._lenient:
-            yield from self._beyond_the_schema(document)
+            # The server drops it.  Approvals of our own kinds go by the identity as it is written, so it has to be exact.
+            severity: Severity = "error" if document.gvk.group in OWN_GROUPS else "warning"
+            yield Flaw(ErrorCode.SCHEMA, message, "/metadata/namespace", "remove the namespace", severity)
         try:
             yield from schema.flaws(document.tree, nulls=document.nulls)
         except SchemaRefusedError as error:
@@ -105,28 +99,13 @@ class SchemaCatalog:
                 severity="warning",
             )
 
-    def _beyond_the_schema(self, document: Document) -> Iterator[Flaw]:
-        """What the server is sure to refuse; a Sync hears it from the server itself."""
-        gvk = document.gvk
-        is_dns = gvk in self._crds or gvk.kind in _DNS_NAMED.get(gvk.group, ())
-        if is_dns and not re.fullmatch(patterns.OPTIONAL_NAME, document.id.name):
-            message = "metadata.name is no name of DNS: lower-case letters and digits, with - and . between them"
-            yield Flaw(ErrorCode.SCHEMA, message, "/metadata/name")
-        member = _BYTES.get(str(gvk))
-        for key, value in object_at(document.tree, member).items() if member else ():
-            if isinstance(value, str) and (len(value) - value.count("\n") - value.count("\r")) % 4:
-                message = f"{member}.{key} is no base64: its length is no multiple of 4"
-                yield Flaw(
-                    ErrorCode.SCHEMA, message, pointer_of((str(member), key)), "encode it with base64, with its padding"
-                )
-
     def _find(self, gvk: GroupVersionKind) -> KindSchema | None:
         builtin = builtin_kinds()
         name = builtin.definition_of(gvk)
         if name:
             schema: JsonObject = {"$ref": f"#/$defs/{name}", "$defs": builtin.closure(name)}
             return KindSchema(gvk, schema, builtin.is_namespaced(gvk), lenient=self._lenient)
-        ours = _our_schema(gvk) if gvk.group in _OUR_GROUPS else None
+        ours = _our_schema(gvk) if gvk.group in OWN_GROUPS else None
         if ours is not None or gvk.api_version == API_VERSION:
             return ours
         crd = self._crds.get(gvk)
@@ -140,11 +119,22 @@ class SchemaCatalog:
                 f"{gvk} is not served; versions of {gvk.kind}: {', '.join(siblings)}",
                 "/apiVersion",
             )
-        is_ours = gvk.group in builtin_kinds().groups or gvk.group in (GROUP, ICHOR_GROUP)
-        message = f"the kind {gvk} is not known here"
-        return Flaw(
-            ErrorCode.KIND_UNKNOWN, message, "/kind", severity="error" if is_ours and not self._lenient else "warning"
+        builtin = builtin_kinds()
+        is_builtin = gvk.group in builtin.groups or gvk.group == _REMOVED_GROUP
+        is_certain = is_builtin or gvk.group in (GROUP, ICHOR_GROUP)
+        severity: Severity = "error" if is_certain and not self._lenient else "warning"
+        served = builtin.find_api_versions(gvk.kind) if is_builtin else []
+        if served:
+            versions = " or ".join([one for one in served if one.rpartition("/")[0] == gvk.group] or served)
+            message = f"Kubernetes {builtin.version} does not serve {gvk.kind} as {gvk.api_version}"
+            hint = f"write apiVersion: {versions}, and adapt the fields that changed"
+            return Flaw(ErrorCode.KIND_UNKNOWN, message, "/apiVersion", hint, severity)
+        hint = (
+            f"correct apiVersion and kind, or remove it: Kubernetes {builtin.version} has no such kind"
+            if is_builtin
+            else ""
         )
+        return Flaw(ErrorCode.KIND_UNKNOWN, f"the kind {gvk} is not known here", "/kind", hint, severity)
 
 
 def is_crd(document: Document) -> bool:

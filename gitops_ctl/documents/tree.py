@@ -1,10 +1,10 @@
 """Which files of a tree are documents (gitops.md, section 5.1).
 
 `*.yaml`, `*.yml` and `*.json` under a path; names that begin with a dot are skipped; `.gitops-ctlignore` leaves files out.
-Symlinks, submodules and odd names are reported, never followed.
+Symlinks, submodules and odd names are reported, never followed.  So is the input of a renderer such as Kustomize.
 """
 
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final, Generic, NamedTuple, Protocol, TypeVar
 
@@ -12,6 +12,13 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.foldedname import folded
 from gitops_ctl.documents.ignore import IGNORE_FILE, IgnoreRules, parse_ignore
 from gitops_ctl.documents.problem import Problem
+from gitops_ctl.documents.renderers import (
+    Renderer,
+    find_claims,
+    find_claims_from_above,
+    is_renderer_file,
+    read_renderer,
+)
 
 DOCUMENT_SUFFIXES: Final = (".yaml", ".yml", ".json")
 CONTROL_FOLDER: Final = ".gitops-ctl"
@@ -49,11 +56,13 @@ class Selection(Generic[EntryT]):
     Attributes:
         files: documents, by path.
         hidden: what would be a document, were it not ignored, by path.
+        unrendered: what would be a document, were it not input of a renderer; each has an error in `problems`.
     """
 
     files: tuple[EntryT, ...]
     hidden: tuple[EntryT, ...]
     problems: tuple[Problem, ...]
+    unrendered: tuple[EntryT, ...] = ()
 
 
 _DEEPEST: Final = 64
@@ -93,7 +102,8 @@ def is_symlink(entry: Entry) -> bool:
 def select(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], bytes]) -> Selection[EntryT]:
     """Sort the entries below `path` into documents, hidden ones and problems, by the ignore files among them.
 
-    `read` gives the bytes of an entry as Git keeps them: of a symlink, its target.
+    `read` gives the bytes of an entry as Git keeps them: of a symlink, its target.  Of the entries above `path`, only
+    renderer files count.
     """
     listed = sorted(entries, key=lambda entry: entry.path)
     ignores = [
@@ -115,7 +125,39 @@ def select(entries: Iterable[EntryT], *, path: str, read: Callable[[EntryT], byt
             problems.append(problem)
         elif is_document_name(entry.path):
             files.append(entry)
-    return Selection(tuple(files), tuple(hidden), (*problems, *_lookalikes(entry.path for entry in files)))
+    claims = _find_unrendered(listed, files, path=path, read=read, ignores=by_folder)
+    problems += (*claims.values(), *_lookalikes(entry.path for entry in files))
+    unrendered = tuple(entry for entry in files if entry.path in claims)
+    return Selection(tuple(one for one in files if one.path not in claims), tuple(hidden), tuple(problems), unrendered)
+
+
+def _find_unrendered(
+    listed: Sequence[EntryT],
+    files: Sequence[EntryT],
+    *,
+    path: str,
+    read: Callable[[EntryT], bytes],
+    ignores: dict[str, IgnoreRules],
+) -> dict[str, Problem]:
+    """The error for each of `files` that is input of a renderer."""
+    inside: list[Renderer] = []
+    above: list[Renderer] = []
+    ignored: set[str] = set()
+    for entry in listed:
+        if not is_renderer_file(entry.path) or entry.mode & _FORMAT == SUBMODULE:
+            continue
+        folder = entry.path.rpartition("/")[0]
+        is_above = bool(path) and (not folder or path.startswith(f"{folder}/"))
+        if not is_above and (_is_skipped(entry.path, below=path) or _is_ignored(TreeFile(folder, SUBMODULE), ignores)):
+            continue
+        if renderer := read_renderer(entry.path, read(entry)):
+            (above if is_above else inside).append(renderer)
+        if _is_ignored(entry, ignores):
+            ignored.add(entry.path)
+    if not inside and not above:
+        return {}
+    names = [entry.path for entry in files]
+    return find_claims_from_above(above, names) | find_claims(inside, names, ignored=ignored)
 
 
 def _lookalikes(paths: Iterable[str]) -> Iterator[Problem]:

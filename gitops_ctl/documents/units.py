@@ -12,9 +12,11 @@ from os.path import commonpath
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from gitops_ctl.api.names import GROUP
+from gitops_ctl.api.patterns import normalize_folder
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, text_at
+from gitops_ctl.documents.renderers import is_renderer_file, list_parents
 from gitops_ctl.documents.shape import Flaw
 from gitops_ctl.documents.tree import EntryT, Selection, has_ignore_name, select
 
@@ -50,7 +52,7 @@ class Units:
         if not self.syncs:
             return []
         start = len(self.apart.get(file, ""))
-        return [folder for folder in _above(file) if folder in self.syncs and len(folder) >= start]
+        return [folder for folder in list_parents(file) if folder in self.syncs and len(folder) >= start]
 
     def of(self, file: str) -> str:
         """The outermost of them; empty for the root, and for what lies in none."""
@@ -68,7 +70,7 @@ class Units:
 def sync_paths(documents: Iterable["Document"]) -> tuple[SyncPath, ...]:
     """Of the Syncs among the documents."""
     return tuple(
-        SyncPath(text_at(one.tree, "spec", "path"), text_at(one.tree, "spec", "targetNamespace"))
+        SyncPath(normalize_folder(text_at(one.tree, "spec", "path")), text_at(one.tree, "spec", "targetNamespace"))
         for one in documents
         if one.id.group_kind == SYNC
     )
@@ -83,7 +85,9 @@ def select_as_syncs(
 ) -> tuple[Selection[EntryT], Units]:
     """The files below the paths, with those that a Sync among them reads: it sees no ignore file above its own path."""
     listed = sorted(entries, key=_PATH)
+    renderers = [entry for entry in listed if is_renderer_file(entry.path)]
     ignoring = {entry.path.rpartition("/")[0] for entry in listed if has_ignore_name(entry.path)}
+    ignoring |= {entry.path.rpartition("/")[0] for entry in renderers}
     given = list(dict.fromkeys(paths))
     files: dict[str, EntryT] = {}
     selections: list[Selection[EntryT]] = []
@@ -95,18 +99,17 @@ def select_as_syncs(
         inside = _below(listed, path)
         if all(one.path in files for one in inside):
             continue
-        selections.append(select(inside, path=path, read=read))
+        above = [one for one in renderers if one.path.rpartition("/")[0] in list_parents(path)]
+        selections.append(select([*above, *inside], path=path, read=read))
         fresh = {one.path: one for one in selections[-1].files if one.path not in files}
         files |= fresh
         if path and ("" in given or path not in given):
             apart |= dict.fromkeys(fresh, path)
         for folder, namespace in (sync for one in fresh.values() for sync in syncs_in(one)):
-            if folder not in syncs and folder and not ignoring.isdisjoint(_above(folder)):
+            if folder not in syncs and folder and not ignoring.isdisjoint(list_parents(folder)):
                 heappush(waiting, (1, folder))
             syncs[folder] = tuple(sorted({*syncs.get(folder, ()), namespace} - {""}))
-    hidden = {one.path: one for chosen in selections for one in chosen.hidden if one.path not in files}
-    problems = dict.fromkeys(problem for chosen in selections for problem in chosen.problems)
-    return Selection(tuple(files.values()), tuple(hidden.values()), tuple(problems)), Units(syncs, apart)
+    return _join(selections, files), Units(syncs, apart)
 
 
 def _below(listed: Sequence[EntryT], folder: str) -> Sequence[EntryT]:
@@ -116,8 +119,22 @@ def _below(listed: Sequence[EntryT], folder: str) -> Sequence[EntryT]:
     return listed[bisect_left(listed, f"{folder}/", key=_PATH) : bisect_left(listed, f"{folder}0", key=_PATH)]
 
 
-def _above(path: str) -> list[str]:
-    return ["", *(path[:end] for end, character in enumerate(path) if character == "/")]
+def _join(selections: Sequence[Selection[EntryT]], files: Mapping[str, EntryT]) -> Selection[EntryT]:
+    """A file that one selection reads is neither hidden nor unrendered."""
+    unrendered = {one.path: one for chosen in selections for one in chosen.unrendered}
+    hidden = {one.path: one for chosen in selections for one in chosen.hidden if one.path not in unrendered}
+    problems = dict.fromkeys(
+        problem
+        for chosen in selections
+        for problem in chosen.problems
+        if problem.code is not ErrorCode.NOT_RESOLVED or problem.file not in files
+    )
+    return Selection(
+        tuple(files.values()),
+        tuple(one for path, one in hidden.items() if path not in files),
+        tuple(problems),
+        tuple(one for path, one in unrendered.items() if path not in files),
+    )
 
 
 class OldVersions:

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator
 from pathlib import Path
 from typing import Final, NamedTuple, TypeAlias
 
+from gitops_ctl.documents.renderers import is_renderer_file, list_candidates_above
 from gitops_ctl.documents.tree import CONTROL_FOLDER, SUBMODULE, Entry, has_ignore_name, is_document_name, is_symlink
 
 _MARKS: Final = (CONTROL_FOLDER, ".git")
@@ -25,11 +26,14 @@ class WorkFile(NamedTuple):
 def scan(root: Path, *, path: str = "", without: Collection[str] = ()) -> Iterator[WorkFile]:
     """Documents, ignore files, links and submodules below `root/path`, in no order; other names that begin with a dot are left out.
 
-    `without` are paths of files and folders that are not looked at.
+    Renderer files are included, also those above `path`.  `without` are paths of files and folders that are not looked at.
 
     Raises:
         OSError: a folder cannot be read.
     """
+    for name in list_candidates_above(path):
+        if name not in without and (root / name).is_file():
+            yield _work_file(name, (root / name).lstat())
     stack = [path]
     while stack:
         folder = stack.pop()
@@ -43,7 +47,7 @@ def scan(root: Path, *, path: str = "", without: Collection[str] = ()) -> Iterat
                         yield WorkFile(name, SUBMODULE, (0, 0, 0, 0))
                     elif not entry.name.startswith("."):
                         stack.append(name)
-                elif entry.is_symlink() or is_document_name(name) or has_ignore_name(name):
+                elif entry.is_symlink() or is_document_name(name) or has_ignore_name(name) or is_renderer_file(name):
                     yield _work_file(name, entry.stat(follow_symlinks=False))
 
 

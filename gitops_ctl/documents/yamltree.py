@@ -11,11 +11,14 @@ from typing import Final
 
 import yaml
 from yaml._yaml import CParser
+from yaml.composer import Composer, ComposerError
 
+from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.jsonvalue import JsonScalar, JsonValue
 from gitops_ctl.documents.nulls import remove_nulls
 from gitops_ctl.documents.pointer import pointer_of
+from gitops_ctl.documents.problem import Severity
 from gitops_ctl.documents.scalars import NotJsonError, is_text, plain_value
 
 _PLAIN: Final = "plain"
@@ -31,6 +34,8 @@ _SCALAR_TAGS: Final[dict[str, tuple[type, ...]]] = {
 }
 _MERGE: Final = "<<"
 _SCALAR: Final = yaml.ScalarNode
+_DECIMAL: Final = re.compile(r"0|-?[1-9][0-9]{0,14}")
+"""An integer that kubectl turns into the same text when it is a key, such as a port number."""
 _FAR_IN: Final = re.compile(rb"^[ \t\-?:]{32}", re.MULTILINE)
 """A line that begins 32 columns in, with blanks or with marks of block collections."""
 
@@ -70,6 +75,7 @@ class Finding:
     column: int
     hint: str = ""
     other_line: int = 0
+    severity: Severity = "error"
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +87,7 @@ class Tree:
         line: where the content begins, from 1 within the text.
         nulls: pointers of members that were written as null; they are left out of the tree (fault S16).
         size: as `TreeLimits.size` counts.
+        remarks: findings that leave `value` whole, such as a place that other parsers read differently.
     """
 
     value: JsonValue
@@ -88,6 +95,7 @@ class Tree:
     findings: tuple[Finding, ...]
     nulls: tuple[str, ...] = ()
     size: int = 0
+    remarks: tuple[Finding, ...] = ()
 
 
 class TooDeepError(yaml.YAMLError):
@@ -126,6 +134,23 @@ class BoundedComposer(NodeComposer):
         self._depth -= 1
 
 
+class _RedefiningComposer(Composer, BoundedComposer):
+    """Lets an anchor be defined again, as YAML does.  Slower: only the Python composer can be taught that."""
+
+    def __init__(self, text: bytes, *, depth: int) -> None:
+        BoundedComposer.__init__(self, text, depth=depth)
+        Composer.__init__(self)
+
+    def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
+        event = self.peek_event()
+        if not isinstance(event, yaml.AliasEvent):
+            self.anchors.pop(event.anchor, None)
+        elif event.anchor not in self.anchors:
+            # The base class would quote the name, which may be a password that lacks its quotes.
+            raise ComposerError(problem="found undefined alias", problem_mark=event.start_mark)
+        return super().compose_node(parent, index)
+
+
 def _may_be_deep(text: bytes, *, depth: int) -> bool:
     """Whether the text could nest deeper than that; an upper bound that two looks over the text give.
 
@@ -136,14 +161,22 @@ def _may_be_deep(text: bytes, *, depth: int) -> bool:
     return flow >= depth // 4 or _FAR_IN.search(text) is not None
 
 
-def compose(text: bytes, *, limits: TreeLimits) -> yaml.Node | None:
-    """The node graph of the only document in `text`.
+def compose(text: bytes, *, limits: TreeLimits, relaxed: bool = True) -> yaml.Node | None:
+    """The node graph of the only document in `text`; if `relaxed`, an anchor may be defined again.
 
     Raises:
         yaml.YAMLError: not YAML, more than one document, or nested too deep.
     """
     careful = limits.depth < _SURELY_FLAT or _may_be_deep(text, depth=limits.depth)
-    composer = BoundedComposer(text, depth=limits.depth) if careful else NodeComposer(text)
+    try:
+        return _run_composer(BoundedComposer(text, depth=limits.depth) if careful else NodeComposer(text))
+    except ComposerError:
+        if not relaxed:
+            raise
+    return _run_composer(_RedefiningComposer(text, depth=limits.depth))
+
+
+def _run_composer(composer: NodeComposer) -> yaml.Node | None:
     try:
         node: yaml.Node | None = composer.get_single_node()
         return node
@@ -153,33 +186,27 @@ def compose(text: bytes, *, limits: TreeLimits) -> yaml.Node | None:
         composer.dispose()
 
 
-def read_tree(text: bytes, *, limits: TreeLimits) -> Tree:
-    """The tree of `text`; never raises."""
+def read_tree(text: bytes, *, limits: TreeLimits, relaxed: bool = False) -> Tree:
+    """The tree of `text`; never raises.
+
+    `relaxed` also accepts an anchor that is defined again, a decimal integer as a key, and a key that is repeated with
+    the same value.  kubectl accepts these, and each has one meaning.
+    """
     try:
-        node = compose(text, limits=limits)
+        node = compose(text, limits=limits, relaxed=relaxed)
     except yaml.YAMLError as error:
         return Tree(None, 1, (_syntax_finding(error, text=text),))
     if node is None:
         return Tree(None, 1, ())
-    walk = _Walk(limits)
+    walk = _Walk(limits, relaxed=relaxed)
     value = walk.read(node)
     line = node.start_mark.line + 1
-    if not walk.findings and not walk.has_nulls:
+    if not (walk.findings or walk.remarks or walk.has_nulls):
         return Tree(value, line, (), size=walk.size)
-    pointers = _pointers(node, [found.node for found in walk.findings])
-    findings = tuple(
-        Finding(
-            found.code,
-            found.message,
-            pointers.get(id(found.node), ""),
-            found.node.start_mark.line + 1,
-            found.node.start_mark.column + 1,
-            found.hint,
-            found.other_line,
-        )
-        for found in walk.findings
-    )
-    return Tree(value, line, findings, tuple(remove_nulls(value)), walk.size)
+    pointers = _pointers(node, [found.node for found in (*walk.findings, *walk.remarks.values())])
+    findings = tuple(found.to_finding(pointers) for found in walk.findings)
+    remarks = tuple(found.to_finding(pointers) for found in walk.remarks.values())
+    return Tree(value, line, findings, tuple(remove_nulls(value)), walk.size, remarks)
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,6 +216,13 @@ class _Found:
     message: str
     hint: str = ""
     other_line: int = 0
+    severity: Severity = "error"
+
+    def to_finding(self, pointers: dict[int, str]) -> Finding:
+        mark, pointer = self.node.start_mark, pointers.get(id(self.node), "")
+        return Finding(
+            self.code, self.message, pointer, mark.line + 1, mark.column + 1, self.hint, self.other_line, self.severity
+        )
 
 
 class _ExpansionError(Exception):
@@ -198,9 +232,11 @@ class _ExpansionError(Exception):
 class _Walk:
     """One pass over a node graph."""
 
-    __slots__ = ("_depth", "_left", "_limits", "findings", "has_nulls")
+    __slots__ = ("_depth", "_left", "_limits", "_relaxed", "findings", "has_nulls", "remarks")
 
-    def __init__(self, limits: TreeLimits) -> None:
+    def __init__(self, limits: TreeLimits, *, relaxed: bool) -> None:
+        self._relaxed = relaxed
+        self.remarks: dict[tuple[int, Severity], _Found] = {}
         self.findings: list[_Found] = []
         self.has_nulls = False
         self._limits = limits
@@ -255,55 +291,94 @@ class _Walk:
 
     def _mapping(self, node: yaml.MappingNode) -> JsonValue:
         members: dict[str, JsonValue] = {}
-        merged: list[yaml.Node] = []
-        lines: dict[str, int] = {}
+        merges: list[tuple[yaml.Node, yaml.Node]] = []
+        keys: dict[str, yaml.Node] = {}
         for key, member in node.value:
             name = self._key(key)
             if name is None:
                 continue
             if name == _MERGE and key.tag == _PLAIN:
-                merged.append(member)
+                merges.append((key, member))
                 continue
-            if name in lines:
-                self._duplicate(key, name=name, first_line=lines[name])
-            lines[name] = key.start_mark.line + 1
-            members[name] = value = self._value(member)
+            value = self._value(member)
+            if name in keys:
+                is_same = _are_equal(value, members[name])
+                self._duplicate(key, name=name, first_line=keys[name].start_mark.line + 1, is_same=is_same)
+            keys[name], members[name] = key, value
             if value is None:
                 self.has_nulls = True
-        for source in merged:
-            self._merge(source, members=members, own=lines)
+        if merges:
+            self._merge(merges, members=members, keys=keys)
         return members
 
-    def _merge(self, source: yaml.Node, *, members: dict[str, JsonValue], own: dict[str, int]) -> None:
-        """Bring in the members of `source` that the mapping does not write itself; of several sources the first wins."""
-        sources = source.value if type(source) is yaml.SequenceNode else [source]
-        for one in sources:
+    def _merge(
+        self, merges: list[tuple[yaml.Node, yaml.Node]], *, members: dict[str, JsonValue], keys: dict[str, yaml.Node]
+    ) -> None:
+        """Add the members that the mapping does not write itself.  kubectl lets each `<<` overwrite what is above it."""
+        first_line = merges[0][0].start_mark.line + 1
+        for number, (key, source) in enumerate(merges):
+            merged = self._read_sources(source)
+            differing = [name for name, one in merged.items() if not _are_equal(members.setdefault(name, one), one)]
+            if number:
+                severity: Severity = "error" if any(name not in keys for name in differing) else "warning"
+                hint = "write one merge key with a list, <<: [*a, *b], in which the first one wins"
+                self._remark(_Found(key, ErrorCode.DUPLICATE_KEY, 'key "<<" appears twice', hint, first_line, severity))
+            for own in (keys[name] for name in differing if name in keys):
+                if own.start_mark.index < key.start_mark.index:
+                    message = (
+                        "a merge key (<<) below sets this key too; this value counts, kubectl takes the merged one"
+                    )
+                    hint = "move the merge key to the top of the mapping"
+                    self._remark(_Found(own, ErrorCode.DUPLICATE_KEY, message, hint, severity="warning"))
+
+    def _read_sources(self, source: yaml.Node) -> dict[str, JsonValue]:
+        """The members behind one merge key; of several mappings the first wins."""
+        merged: dict[str, JsonValue] = {}
+        for one in source.value if type(source) is yaml.SequenceNode else [source]:
             value = self._value(one)
-            if not isinstance(value, dict):
+            if isinstance(value, dict):
+                for name, member in value.items():
+                    merged.setdefault(name, member)
+            else:
                 self._add(one, ErrorCode.YAML_SYNTAX, "a merge key (<<) needs a mapping")
-                continue
-            for name, member in value.items():
-                if name not in own:
-                    members.setdefault(name, member)
+        return merged
 
     def _key(self, key: yaml.Node) -> str | None:
         """The name of a member; None for a key that cannot have one."""
         if type(key) is not yaml.ScalarNode:
-            self._add(
-                key, ErrorCode.KEY_NOT_A_STRING, "a mapping or a list is used as a key", hint="use a string as key"
-            )
+            self._refuse_collection_key(key)
             return None
         text: str = key.value
         self._left -= len(text)
         if key.tag == _STR or (key.tag == _PLAIN and is_text(text)):
+            return text
+        if self._relaxed and key.tag == _PLAIN and _DECIMAL.fullmatch(text):
             return text
         self._add(
             key, ErrorCode.KEY_NOT_A_STRING, f"the key {_cut(text)} is not a string", hint=f'quote it: "{_cut(text)}":'
         )
         return text
 
-    def _duplicate(self, key: yaml.Node, *, name: str, first_line: int) -> None:
-        self._add(key, ErrorCode.DUPLICATE_KEY, f'key "{_cut(name)}" appears twice', other_line=first_line)
+    def _refuse_collection_key(self, key: yaml.Node) -> None:
+        if type(key) is yaml.MappingNode and key.flow_style and all(value.value == "" for _, value in key.value):
+            # YAML reads `{{ .Values.name }}` as a mapping whose key is a mapping without values.
+            self._add(key, ErrorCode.NOT_RESOLVED, "the text is a template, not YAML")
+        else:
+            self._add(
+                key, ErrorCode.KEY_NOT_A_STRING, "a mapping or a list is used as a key", hint="use a string as key"
+            )
+
+    def _duplicate(self, key: yaml.Node, *, name: str, first_line: int, is_same: bool) -> None:
+        message = f'key "{_cut(name)}" appears twice'
+        if self._relaxed and is_same:
+            self._remark(_Found(key, ErrorCode.DUPLICATE_KEY, message, other_line=first_line, severity="warning"))
+        else:
+            self._add(key, ErrorCode.DUPLICATE_KEY, message, other_line=first_line)
+
+    def _remark(self, found: _Found) -> None:
+        """Keep a remark, once for a node that aliases repeat.  Warnings never crowd out the first error."""
+        if len(self.remarks) < MOST_FINDINGS + (found.severity == "error"):
+            self.remarks.setdefault((id(found.node), found.severity), found)
 
     def _refuse_tag(self, node: yaml.Node) -> None:
         shown = node.tag.replace(_PREFIX, "!!", 1)
@@ -312,6 +387,11 @@ class _Walk:
     def _add(self, node: yaml.Node, code: ErrorCode, message: str, *, hint: str = "", other_line: int = 0) -> None:
         if len(self.findings) < MOST_FINDINGS:
             self.findings.append(_Found(node, code, message, hint, other_line))
+
+
+def _are_equal(one: JsonValue, other: JsonValue) -> bool:
+    """Compare as JSON does: for Python, 1 equals True."""
+    return one is other or (one == other and canonical_json(one) == canonical_json(other))
 
 
 def _cut(text: str, *, limit: int = 60) -> str:

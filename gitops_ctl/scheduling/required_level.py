@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from typing import Final
 
-from gitops_ctl.scheduling.names import HOSTNAME, LONGEST_LABEL, is_label_key
+from gitops_ctl.scheduling.names import LONGEST_LABEL, is_label_key
 
 REQUIRED_TOPOLOGY: Final = "kueue.x-k8s.io/podset-required-topology"
 """Annotation on every Pod of a replica group: the key of a level, never a value of it."""
@@ -13,8 +13,6 @@ def check_required_level(key: str) -> str:
     """Why a workload cannot require this level; empty when it can."""
     if not is_label_key(key):
         return "must be a label key such as topology.kubernetes.io/zone"
-    if key == HOSTNAME:
-        return f"{HOSTNAME} is the implicit last level and cannot be required"
     if len(key) > LONGEST_LABEL:
         return f"Kueue takes at most {LONGEST_LABEL} characters: the level is valid, and cannot be required"
     return ""

@@ -91,7 +91,7 @@ def _provenance(
     root = request.root.commit
     if caches.provenance is None or caches.provenance[:2] != (root, commit):
         whole = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
-        documents = (*whole.documents, *whole.twins)
+        documents = (*whole.documents, *whole.twins, *whole.unrendered)
         found = provenance_of(store, request=request, commit=commit, documents=documents, cache=caches.verdicts)
         caches.provenance = (root, commit, found)
     return caches.provenance[2]

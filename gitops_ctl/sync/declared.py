@@ -72,7 +72,7 @@ def other_places(live: Sync, declared: Sync) -> list[str]:
     one, other = live.spec, declared.spec
     differs = {
         "sourceRef": one.source_ref != other.source_ref,
-        "path": one.path.strip("/") != other.path.strip("/"),
+        "path": one.path != other.path,
         "targetNamespace": one.target_namespace != other.target_namespace,
         "kubeConfigSecretRef": one.kube_config_secret_ref != other.kube_config_secret_ref,
     }

@@ -136,22 +136,17 @@ class _Builder:
         self.faulty = False
 
     def located(self, identity: ObjectId, *, version: str = "") -> ObjectId:
-        """The identity with the target namespace where the document names none and its kind has one."""
+        """The identity on the server: with the target namespace if it names none, and without any if its kind has none."""
+        if self.scope(GroupVersionKind(identity.group, version, identity.kind)) is False:
+            return ObjectId(identity.group, identity.kind, "", identity.name) if identity.namespace else identity
         if identity.namespace or not self.unit.target_namespace:
             return identity
-        if self.scope(GroupVersionKind(identity.group, version, identity.kind)) is False:
-            return identity
         return ObjectId(identity.group, identity.kind, self.unit.target_namespace, identity.name)
-
-    def _on_the_server(self, identity: ObjectId) -> ObjectId:
-        """Without a namespace that its kind cannot have: what is held must be the object that another Sync would prune."""
-        is_stray = identity.namespace and self.scope(GroupVersionKind(identity.group, "", identity.kind)) is False
-        return ObjectId(identity.group, identity.kind, "", identity.name) if is_stray else identity
 
     def hold_problems(self, problems: Iterable[Problem]) -> None:
         for problem in problems:
             if problem.object is not None:
-                identity = self._on_the_server(self.located(problem.object))
+                identity = self.located(problem.object)
                 held = Held(identity, problem.code, problem.message, problem.file, problem.line)
                 self.held.setdefault(identity, held)
 
@@ -163,7 +158,6 @@ class _Builder:
             return
         fault = self._fault(identity, document)
         if fault is not None:
-            identity = self._on_the_server(identity)
             self.objects.pop(identity, None)
             self.held[identity] = Held(identity, *fault, document.file, document.line)
             self.faulty = True
@@ -184,7 +178,7 @@ class _Builder:
         self.objects[identity] = Desired(
             id=identity,
             gvk=document.gvk,
-            tree=transformed(document.tree_with_nulls, kind=identity.group_kind),
+            tree=transformed(_drop_stray_namespace(document, identity), kind=identity.group_kind),
             digest=self._digest(document, identity, introduced),
             file=document.file,
             line=document.line,
@@ -238,11 +232,11 @@ class _Builder:
         ):
             return ErrorCode.OWN_SOURCE, "the document would change the GitSource that it comes from"
         if (first := self.objects.get(identity)) is not None:
-            text = f"{identity} is declared twice by spec.targetNamespace, first in {first.file}:{first.line}"
+            cause = (
+                "by spec.targetNamespace" if identity.namespace else "under different namespaces, though it has none"
+            )
+            text = f"{identity} is declared twice {cause}, first in {first.file}:{first.line}"
             return ErrorCode.DUPLICATE_IDENTITY, text
-        if identity.namespace and self.scope(document.gvk) is False:
-            # The server would drop it, and one object would have two identities, each with an owner.
-            return ErrorCode.SCHEMA, f"{identity.kind} is cluster-scoped and has no namespace; remove the namespace"
         if not identity.namespace and self.scope(document.gvk):
             return ErrorCode.RULE, "the document names no namespace, and spec.targetNamespace of the Sync is not set"
         return None
@@ -250,6 +244,14 @@ class _Builder:
     def _digest(self, document: Document, identity: ObjectId, introduced: Mapping[str, str]) -> str:
         marks = "".join(f"\n{name}={value}" for name, value in sorted(introduced.items()))
         return short_digest(f"{document.digest}\n{identity.namespace}\n{self.unit.owner.label}{marks}".encode())
+
+
+def _drop_stray_namespace(document: Document, identity: ObjectId) -> JsonObject:
+    """The object without the namespace that its cluster-scoped kind cannot have; the server drops it too."""
+    tree = document.tree_with_nulls
+    if identity.namespace or not document.id.namespace:
+        return tree
+    return {**tree, "metadata": {name: one for name, one in object_at(tree, "metadata").items() if name != "namespace"}}
 
 
 def _is_twin(one: Elsewhere, document: Document, identity: ObjectId) -> bool:

@@ -40,6 +40,10 @@ class BuiltinKinds:
         """Name of the resource; empty for a kind that the server does not serve."""
         return text_at(self.kinds, str(gvk), "plural")
 
+    def find_api_versions(self, kind: str) -> list[str]:
+        """Every `apiVersion` under which a kind of this name is served."""
+        return sorted(name.rpartition("/")[0] for name in self.kinds if name.endswith(f"/{kind}"))
+
     def closure(self, name: str) -> JsonObject:
         """A definition and every one that it needs."""
         found: dict[str, JsonValue] = {}

@@ -10,6 +10,7 @@ from fractions import Fraction
 from typing import Final
 
 from gitops_ctl.api.names import CISCO_GROUP, OPS_GROUP
+from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
@@ -24,6 +25,7 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.identity import canonical_identity
 from gitops_ctl.fleet.projection import identity_labels, label_conflicts
+from gitops_ctl.fleet.revision import secrets_of
 from gitops_ctl.fleet.strict import Malformed
 
 ROLLOUT: Final = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
@@ -50,6 +52,7 @@ def _rollout(document: Document) -> Iterator[Flaw]:
     yield from unsupported(plan)
     yield from _canaries(plan)
     yield from _endpoints(plan)
+    yield from _check_source_priorities(plan)
     try:
         warnings = [str(item) for item in plan_warnings(plan_of(plan), policy_freshness_s=STRICTEST_FRESHNESS_S)]
     except Malformed:
@@ -63,6 +66,9 @@ def unsupported(plan: JsonObject) -> Iterator[Flaw]:
     if text_at(plan, "workloads", "policy") == "Drain":
         message = "a campaign that drains workloads is not run: the plan is stored, and never planned"
         yield Flaw(ErrorCode.WORKLOAD_POLICY_UNSUPPORTED, message, f"{_PLAN}/workloads/policy")
+    if text_at(plan, "strategy") == "NoReboot":
+        message = "strategy NoReboot is never planned: an IOS-XE switch reboots when it is activated"
+        yield Flaw(ErrorCode.RULE, message, f"{_PLAN}/strategy", "write PrepareOnly or Reload")
     for place, source in enumerate(objects_at(plan, "image", "sources")):
         if "catalystCenter" in source:
             message = f"source {text_at(source, 'name')}: images of a Catalyst Center are not fetched"
@@ -95,6 +101,21 @@ def _endpoints(plan: JsonObject) -> Iterator[Flaw]:
             yield Flaw(ErrorCode.RULE, message, f"{_PLAN}/image/sources/{place}/url")
 
 
+def _check_source_priorities(plan: JsonObject) -> Iterator[Flaw]:
+    """The planner refuses a device that two sources of one priority match."""
+    seen: dict[bytes, str] = {}
+    for place, source in enumerate(objects_at(plan, "image", "sources")):
+        selector, name = object_at(source, "deviceSelector"), text_at(source, "name")
+        other = seen.setdefault(canonical_json([source.get("priority"), selector]), name)
+        if other != name and any(selector.values()):
+            message = (
+                f"sources {other} and {name} have the same selector and priority: no device that they match is planned"
+            )
+            yield Flaw(
+                ErrorCode.RULE, message, f"{_PLAN}/image/sources/{place}/priority", "change one priority", "warning"
+            )
+
+
 def _upgrade(document: Document) -> Iterator[Flaw]:
     message = "leaves are made by the manager alone: one from Git is refused by the cluster and run by no worker"
     yield Flaw(ErrorCode.RULE, message, hint="request an IOSXESoftwareRollout")
@@ -114,6 +135,26 @@ def _device(document: Document) -> Iterator[Flaw]:
         message = f"maxPods is {pods}, and a managed device needs 1 to {_MOST_PODS}"
         yield Flaw(ErrorCode.RULE, message, "/spec/maxPods")
     yield from _worker(object_at(tree, "spec", "worker"))
+    if device.labels.get(names.MANAGED) == "true":
+        yield from _check_connection(object_at(tree, "spec"))
+
+
+def _check_connection(spec: JsonObject) -> Iterator[Flaw]:
+    """What keeps a worker from connecting.  Warnings only: the device still serves as inventory."""
+    secrets, gnoi, driver = secrets_of(spec), object_at(spec, "gnoi"), text_at(spec, "driver")
+    if driver and driver.upper() != "XE":
+        yield Flaw(
+            ErrorCode.RULE, f"no worker connects with the driver {driver}", "/spec/driver", "write XE", "warning"
+        )
+        return
+    if not secrets.credential:
+        hint = "set spec.credentialSecretRef.name"
+        yield Flaw(ErrorCode.RULE, "no worker can log in: the device names no Secret", "/spec", hint, "warning")
+    if gnoi and text_at(gnoi, "transportSecurity") != "plaintext" and not secrets.tls:
+        hint = "set spec.gnoi.tls.secretRef.name to a Secret with ca.crt"
+        yield Flaw(
+            ErrorCode.RULE, "gNOI over TLS cannot connect without a CA certificate", "/spec/gnoi", hint, "warning"
+        )
 
 
 def _worker(worker: JsonObject) -> Iterator[Flaw]:

@@ -98,7 +98,7 @@ def test_sarif_names_the_rule_and_the_region(broken, capsys):
 def test_github_annotations_escape_what_would_end_them(checkout, capsys):
     (checkout / "site/odd,name.yaml").write_text(config_map("odd", data='{"50%: a": no}'))
     assert run(["check", "-o", "github"]) == 1
-    (line,) = capsys.readouterr().out.splitlines()
+    _invalid_key, line = capsys.readouterr().out.splitlines()
     assert line.startswith("::error file=site/odd%2Cname.yaml,line=4,col=8,title=GC1006 not-a-string::")
     assert "50%25: a" in line
 

@@ -35,7 +35,7 @@ def test_Y01_a_duplicate_key_is_refused_with_both_lines():
 
 def test_Y01_lines_count_from_the_start_of_the_file_in_later_documents():
     loaded = load_text(
-        config_map("a") + "---\n" + "apiVersion: v1\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}\n"
+        config_map("a") + "---\n" + "apiVersion: v2\napiVersion: v1\nkind: ConfigMap\nmetadata: {name: b}\n"
     )
     (problem,) = loaded.problems
     assert (problem.line, problem.document) == (7, 2)
@@ -109,7 +109,7 @@ def test_Y07_the_same_numbers_are_refused_in_json_files():
         assert len(loaded.problems) == 1
 
 
-@pytest.mark.parametrize("key", ["1", "true", "null", "on", "~", "0x1F", ".nan", "? [a]\n  ", "? {a: b}\n  "])
+@pytest.mark.parametrize("key", ["010", "1.5", "true", "null", "on", "~", "0x1F", ".nan", "? [a]\n  ", "? {a: b}\n  "])
 def test_Y08_keys_that_are_not_strings_are_refused(key):
     loaded = load_text(f"apiVersion: v1\nkind: Thing\nmetadata: {{name: a}}\nspec:\n  {key}: x\n")
     assert loaded.problems[0].code is ErrorCode.KEY_NOT_A_STRING
@@ -231,7 +231,7 @@ def test_aliases_and_merge_keys_within_bounds_are_read_and_own_keys_win():
 
 
 def test_all_findings_of_one_document_are_reported_in_one_run():
-    loaded = load_text("apiVersion: v1\nkind: T\nmetadata: {name: a}\nspec: {1: a, b: .nan, c: !x y, d: 1, d: 2}\n")
+    loaded = load_text("apiVersion: v1\nkind: T\nmetadata: {name: a}\nspec: {on: a, b: .nan, c: !x y, d: 1, d: 2}\n")
     assert codes(loaded.problems) == [
         ErrorCode.KEY_NOT_A_STRING,
         ErrorCode.NUMBER_NOT_JSON,
@@ -276,7 +276,7 @@ def test_a_duplicate_key_in_json_names_both_lines():
     assert "first on line 2" in problem.message
 
 
-@pytest.mark.parametrize("text", [b'{"a": 1', b'{"a": 1} {"b": 2}', b"[" * 100_000, b'{"a": "\\ud800"}', b"{'a': 1}"])
+@pytest.mark.parametrize("text", [b'{"a": 1', b'{"a": 1} x', b"[" * 100_000, b'{"a": "\\ud800"}', b"{'a': 1}"])
 def test_broken_json_is_one_error(text):
     loaded = load(text, file="a.json")
     assert loaded.documents == ()
@@ -310,7 +310,7 @@ def test_nulls_in_a_list_belong_to_their_own_entry():
 
 
 def test_findings_of_one_document_are_capped():
-    loaded = load_text("apiVersion: v1\nkind: T\nmetadata: {name: a}\nspec:\n" + "  a: 1\n" * 5_000)
+    loaded = load_text("apiVersion: v1\nkind: T\nmetadata: {name: a}\nspec:\n" + "  a: 1\n  a: 2\n" * 2_500)
     assert len(loaded.problems) == MOST_FINDINGS
 
 

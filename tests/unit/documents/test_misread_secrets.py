@@ -14,6 +14,7 @@ from tests.support.sync import state_of
 
 PASSWORDS = (
     *("!MARK x", "!MARK", "!!MARK x", "!<MARK> x", "!MARK!x y", "!MARK [x]", "*MARK", "&MARK", "&MARK &MARK x"),
+    "[&a x, &a y, *MARK]",
     *("@MARK", "%MARK", "`MARK", "|MARK", ">MARK", "#MARK", "x #MARK", "? MARK", "- MARK", "'MARK", '"\\MARK"'),
     *("MARK: MARK: MARK", "{MARK}", "{MARK: MARK}", "{{MARK}}", "{MARK,MARK}", "{MARK: !x y}", "{MARK: .inf}", "[MARK]"),
     *("x,MARK", "x,MARK,MARK", "x,4815", "x,!MARK y", "x,[MARK]", "x}MARK", "{4815: x}", "4815", "4815162342481516234"),

@@ -139,7 +139,6 @@ def test_a_lenient_catalog_leaves_to_a_newer_server_what_it_may_know():
     ("api_version", "kind", "severity"),
     [
         ("v1", "ConfigMapp", "error"),
-        ("apps/v1beta1", "Deployment", "error"),
         ("gitops-ctl.dev/v1alpha1", "Synk", "error"),
         ("cert-manager.io/v1", "Certificate", "warning"),
     ],
@@ -149,9 +148,24 @@ def test_an_unknown_kind_is_an_error_where_the_group_is_known_as_a_whole(api_ver
     assert (problem.code, problem.severity, problem.line) == (ErrorCode.KIND_UNKNOWN, severity, 2)
 
 
-def test_a_namespace_on_a_cluster_scoped_object_is_an_error():
+@pytest.mark.parametrize(
+    ("api_version", "kind", "served"),
+    [
+        ("apps/v1beta1", "Deployment", "apps/v1,"),
+        ("policy/v1beta1", "PodDisruptionBudget", "policy/v1,"),
+        ("extensions/v1beta1", "Ingress", "networking.k8s.io/v1,"),
+        ("v1", "Job", "batch/v1,"),
+    ],
+)
+def test_a_built_in_kind_under_another_api_version_is_pointed_to_the_served_one(api_version, kind, served):
+    (problem,) = check(document(f"apiVersion: {api_version}\nkind: {kind}\nmetadata: {{name: a}}\n"))
+    assert (problem.code, problem.severity, problem.pointer) == (ErrorCode.KIND_UNKNOWN, "error", "/apiVersion")
+    assert served in problem.hint
+
+
+def test_a_namespace_on_a_cluster_scoped_object_is_a_warning():
     (problem,) = check(document("apiVersion: v1\nkind: Namespace\nmetadata: {name: a, namespace: b}\n"))
-    assert (problem.code, problem.pointer) == (ErrorCode.SCHEMA, "/metadata/namespace")
+    assert (problem.code, problem.pointer, problem.severity) == (ErrorCode.SCHEMA, "/metadata/namespace", "warning")
 
 
 def test_our_own_kinds_are_checked_by_their_models():

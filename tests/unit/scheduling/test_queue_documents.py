@@ -94,7 +94,7 @@ def test_a_queue_is_created_held_and_marked():
     ("key", "accepted"),
     [
         ("topology.kubernetes.io/zone", True),
-        ("kubernetes.io/hostname", False),
+        ("kubernetes.io/hostname", True),
         ("not a label", False),
         ("zone", True),
         (f"{'a' * 40}.example.net/{'b' * 10}", True),
