@@ -72,7 +72,7 @@ async def test_R07_a_namespace_on_a_cluster_scoped_custom_resource_makes_no_seco
     await both_ready(site)
     before = await site.get("zones", "north", group=api, namespace="")
     site.push({"b/zone.yaml": zone("b", namespace=site.namespace)})
-    assert "Zone is cluster-scoped" in (await site.until_reason("ObjectsHeld", name="b"))["message"]
+    assert "OwnedElsewhere" in (await site.until_reason("ObjectsHeld", name="b"))["message"]
     site.push(delete=["b/zone.yaml"])
     await site.until_ready("b")
     assert await site.get("zones", "north", group=api, namespace="") == before
@@ -82,7 +82,9 @@ async def test_R07_a_namespace_on_a_cluster_scoped_custom_resource_makes_no_seco
         delete=["a/zone.yaml"],
     )
     await site.until_ready("a")
-    assert await site.get("zones", "north", group=api, namespace="") == before, "it has moved, with a slip"
+    await site.until_ready("b")
+    moved = await site.get("zones", "north", group=api, namespace="")
+    assert (moved["metadata"]["uid"], moved["spec"]) == (before["metadata"]["uid"], {"by": "b"})
 
 
 async def test_an_account_without_rights_learns_nothing_from_the_managers_cache(site: Bench) -> None:

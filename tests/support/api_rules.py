@@ -249,10 +249,10 @@ SYNC_CASES = (
     _sync(
         "path",
         {"path": "clusters/.a/...b"},
-        {"path": "/clusters"},
+        {"path": "//clusters"},
         SHOULD_MATCH,
         {"path": "a/./b"},
-        {"path": "a/"},
+        {"path": "./../a"},
         {"path": "a/.."},
     ),
     _sync("path longest", {"path": "a" * 1024}, {"path": "a" * 1025}, "Too long"),

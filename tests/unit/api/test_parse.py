@@ -132,9 +132,9 @@ def test_a_wrong_source_is_refused_with_the_reason(spec, told):
 @pytest.mark.parametrize(
     ("spec", "told"),
     [
-        ({"path": "/clusters"}, "spec.path: "),
+        ({"path": "clusters//lab"}, "spec.path: "),
         ({"path": "clusters/../x"}, "spec.path: "),
-        ({"path": "./clusters"}, "spec.path: "),
+        ({"path": "./../clusters"}, "spec.path: "),
         ({"dependsOn": ["fabric"]}, "document: a Sync must not depend on itself"),
         ({"dependsOn": ["a", "a"]}, "spec.dependsOn: must not name the same item twice"),
         ({"healthChecks": [{"kind": "Job"}]}, "spec.healthChecks[0]: give a name"),
@@ -145,6 +145,14 @@ def test_a_wrong_sync_is_refused_with_the_reason(spec, told):
     with pytest.raises(Refused) as refused:
         parse_sync(a_sync(**spec))
     assert told in refused.value.message
+
+
+@pytest.mark.parametrize(
+    ("written", "folder"),
+    [("./app", "app"), ("app/", "app"), ("./a/b/", "a/b"), ("/app", "app"), (".", ""), ("./", ""), (".app", ".app")],
+)
+def test_the_usual_spellings_of_a_folder_are_one_path(written, folder):
+    assert parse_sync(a_sync(path=written)).spec.path == folder
 
 
 def test_an_inventory_entry_needs_no_uid_before_the_object_was_seen():

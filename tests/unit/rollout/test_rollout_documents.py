@@ -197,3 +197,37 @@ def test_two_devices_with_one_chassis_are_told_about_whatever_the_case_of_its_le
 
 def _about_chassis(found: Iterable[Document]) -> list[Any]:
     return [problem for problem in judge_set(tuple(found)) if "physical identity" in problem.message]
+
+
+def test_a_strategy_that_is_never_planned_is_an_error():
+    assert [item[1] for item in said(plan(strategy="NoReboot"))] == ["/spec/plan/strategy"]
+
+
+def test_two_sources_that_the_planner_cannot_choose_between_are_a_warning():
+    scoped = an_https_source() | {"deviceSelector": {"matchLabels": {"site": "north"}}}
+    sources = [an_https_source(), scoped | {"name": "one"}, scoped | {"name": "two"}]
+    found = said(plan(image=an_image() | {"sources": sources}), severity="warning")
+    assert [item[1] for item in found] == ["/spec/plan/image/sources/2/priority"]
+
+
+@pytest.mark.parametrize(
+    ("members", "expected"),
+    [
+        ({}, []),
+        ({"gnoi": {"transportSecurity": "plaintext"}}, []),
+        ({"gnoi": {"transportSecurity": "tls"}}, [("RULE", "/spec/gnoi")]),
+        ({"gnoi": {"port": 9339}}, [("RULE", "/spec/gnoi")]),
+        ({"credentialSecretRef": {}}, [("RULE", "/spec")]),
+        ({"driver": "NXOS"}, [("RULE", "/spec/driver")]),
+        ({"password": "MARK"}, [("PLAIN_SECRET", "/spec/password")]),
+        ({"netconfport": 830}, [("SCHEMA", "/spec/netconfport")]),
+        ({"tls": {"enable": True}}, [("SCHEMA", "/spec/tls/enable")]),
+    ],
+)
+def test_what_a_worker_cannot_use_in_a_device_is_a_warning(members, expected):
+    metadata = {"name": "hall-1", "namespace": "campus", "labels": {"topology.cisco.vk/managed": "true"}}
+    spec = {"driver": "XE", "address": "hall-1.example.net", "credentialSecretRef": {"name": "login"}}
+    (document,) = documents(a_device() | {"metadata": metadata, "spec": spec | members})
+    problems = CHECKER.check(document)
+    assert [(one.code.name, one.pointer) for one in problems] == expected
+    assert not any(one.is_error or "MARK" in one.render() for one in problems)

@@ -39,7 +39,6 @@ def test_a_label_key_of_a_level_is_accepted():
 @pytest.mark.parametrize(
     ("level", "why"),
     [
-        ("kubernetes.io/hostname", "implicit"),
         ("not a label", "label key"),
         (f"topology.gpustack.ai/{'x' * 60}", "63 characters"),
     ],
@@ -58,7 +57,7 @@ kind: Gang
 metadata: {name: g, annotations: {kueue.x-k8s.io/podset-required-topology: a.example.net/x}}
 spec:
   roles:
-    - template: {metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: kubernetes.io/hostname}}}
+    - template: {metadata: {annotations: {kueue.x-k8s.io/podset-required-topology: not a label}}}
 """
     (document,) = load(text.encode(), file="gang.yaml").documents
     assert [one.pointer for one in requirements_of(document.tree)] == [
@@ -75,10 +74,10 @@ def test_the_queue_of_a_workload_is_that_of_its_namespace():
 
 
 def test_check_refuses_it_where_a_person_meets_it(tmp_path, capsys):
-    (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "kubernetes.io/hostname"))
+    (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "not a label"))
     assert run(["check", "--no-cache", str(tmp_path)]) == 1
     told = capsys.readouterr().out
     assert "error GC1017 rule" in told
     assert "train.yaml:11:" in told
-    (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "topology.gpustack.ai/rack"))
+    (tmp_path / "train.yaml").write_text(JOB.replace("LEVEL", "kubernetes.io/hostname"))
     assert run(["check", "--no-cache", str(tmp_path)]) == 0
