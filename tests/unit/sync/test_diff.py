@@ -116,3 +116,14 @@ def test_of_a_text_of_many_lines_the_changed_ones_are_shown_with_their_neighbour
 def test_a_text_that_differs_only_in_a_secret_says_so_and_shows_none() -> None:
     live, wanted = (an(data={"config": f"host: a\npassword: {word}\n"}) for word in ("hunter2-old", "hunter2-new"))
     assert rendered(differences(live, wanted)) == ["/data/config:", "  differs in what is not shown"]
+
+
+def test_a_null_differs_from_a_missing_member() -> None:
+    assert differences(an(spec={}), an(spec={"cpu": None})) == (Difference("/spec/cpu", None, "(null)"),)
+
+
+def test_the_order_of_a_set_is_no_difference() -> None:
+    fields = {"f:metadata": {"f:finalizers": {'v:"a"': {}, 'v:"b"': {}}}}
+    entries = [{"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": fields}]
+    live, wanted = ({"metadata": {"finalizers": list(names), "managedFields": entries}} for names in ("ba", "ab"))
+    assert differences(live, wanted) == ()
