@@ -195,8 +195,9 @@ class _Comparing:
     async def _preview(self, desired: Desired, path: str) -> JsonObject:
         """Ask for the dry run with the manager's own rules on which fields may be taken by force."""
         cluster, entry = self._question.cluster, self._question.entries.get(desired.id)
-        is_repair = entry is not None and entry.declared == desired.digest
-        action = Apply(desired, Why.DRIFTED if is_repair else Why.CHANGED, was_ours=is_repair)
+        declared = entry.declared if entry is not None else ""
+        why = Why.DRIFTED if declared == desired.digest else Why.CHANGED if declared else Why.NEW
+        action = Apply(desired, why, was_ours=why is Why.DRIFTED)
         target = Target(
             client=cluster.client,
             mapper=cluster.mapper,

@@ -356,10 +356,11 @@ async def preview_apply(action: Apply, *, path: str, target: Target) -> JsonObje
     """
     preview, body = _build_preview(action, path, target), action.desired.body()
     try:
-        return await preview.apply(body)
+        wanted = await preview.apply(body)
     except FieldConflict as error:
         await authorize_force(action, error, path=path, target=target)
-        return await preview.apply(body, force=True)
+        wanted = await preview.apply(body, force=True)
+    return await preview.take_over(wanted) if needs_takeover(wanted, is_new=action.why is Why.NEW) else wanted
 
 
 def _may_take_all(action: Apply) -> bool:

@@ -52,6 +52,27 @@ def restrict(fields: JsonObject, document: JsonValue) -> JsonObject:
     return kept
 
 
+def drop_fields(tree: JsonObject, fields: JsonObject, *, keep: JsonObject) -> JsonObject:
+    """Return the tree without what `fields` holds and `keep` does not, as an apply removes what only its manager owned."""
+    return {
+        name: _drop_below(value, object_at(fields, key), object_at(keep, key))
+        for name, value in tree.items()
+        if (key := f"f:{name}") in keep or key not in fields
+    }
+
+
+def _drop_below(value: JsonValue, fields: JsonObject, keep: JsonObject) -> JsonValue:
+    if fields and isinstance(value, Mapping):
+        return drop_fields(value, fields, keep=keep)
+    if not fields or not isinstance(value, list):
+        return value
+    return [
+        _drop_below(item, object_at(fields, key), object_at(keep, key))
+        for item, key in zip(value, _name_items(value, fields), strict=True)
+        if key in keep or key not in fields
+    ]
+
+
 def sort_sets(value: JsonValue, fields: JsonObject) -> JsonValue:
     """Return the value with the lists sorted that `fields` shows to be sets, whose order means nothing."""
     if not fields:
@@ -62,8 +83,14 @@ def sort_sets(value: JsonValue, fields: JsonObject) -> JsonValue:
         return value
     if any(key.startswith("v:") for key in fields):
         return sorted(value, key=json.dumps)
-    keys = {id(_declared_at(value, key)): key for key in fields}
-    return [sort_sets(item, object_at(fields, keys.get(id(item), ""))) for item in value]
+    items = zip(value, _name_items(value, fields), strict=True)
+    return [sort_sets(item, object_at(fields, key)) for item, key in items]
+
+
+def _name_items(items: list[JsonValue], fields: JsonObject) -> list[str]:
+    """Return each item's key in `fields`; empty for an item that it does not hold."""
+    keys = {id(_declared_at(items, key)): key for key in fields}
+    return [keys.get(id(item), "") for item in items]
 
 
 def _declared_at(document: JsonValue, key: str) -> JsonValue:

@@ -11,6 +11,7 @@ from gitops_ctl.kube.transport import KubeClient
 from gitops_ctl.sync.diff import is_same
 from gitops_ctl.sync.fieldpath import find_values
 from gitops_ctl.sync.nulls import send_with_accepted_nulls
+from gitops_ctl.sync.takeover import predict_takeover
 from gitops_ctl.sync.unions import MemberPath, find_leftovers, replace_at, switch_union
 
 
@@ -64,6 +65,16 @@ class ApplyPreview:
         for parent in parents:
             wanted = replace_at(wanted, parent, object_at(switched, *parent))
         return wanted
+
+    async def take_over(self, applied: JsonObject) -> JsonObject:
+        """Return the answer to a dry run as it would be after the take-over from client-side tools, with defaults set again."""
+        left = predict_takeover(applied)
+        metadata = {name: value for name, value in object_at(left, "metadata").items() if name != "resourceVersion"}
+        left = {**left, "metadata": metadata}
+        patch: list[JsonObject] = [
+            {"op": "add", "path": pointer_of([name]), "value": left.get(name)} for name in applied if name != "status"
+        ]
+        return await self.client.patch_json(self.path, patch, manager=FIELD_MANAGER, dry_run=True, account=self.account)
 
     async def find_changed(self, fields: Sequence[str], *, body: JsonObject, live: JsonObject) -> Sequence[str]:
         """Return those of the fields whose values a forced apply would change; all of them if the server refuses it.

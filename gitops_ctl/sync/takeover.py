@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
-from gitops_ctl.sync.fieldset import add_path, remove_path, restrict, union
+from gitops_ctl.sync.fieldset import add_path, drop_fields, remove_path, restrict, union
 from gitops_ctl.sync.transform import transformed
 
 _FILE_MANAGERS: Final = frozenset({"kubectl-client-side-apply", "kubectl-create", "kubectl-replace"})
@@ -77,6 +77,15 @@ def takeover_patch(tree: JsonObject) -> list[JsonObject]:
     """Give the fields of client-side tools to our manager, so that an apply removes those that Git does not declare."""
     others = [entry for entry in _other_entries(tree) if not _is_client_side(entry)]
     return _replace_managers(tree, [_build_our_entry(tree, union(*owned_by_documents(tree))), *others])
+
+
+def predict_takeover(tree: JsonObject) -> JsonObject:
+    """Return an applied object without the fields that the take-over removes."""
+    keep = EMPTY
+    for entry in objects_at(tree, "metadata", "managedFields"):
+        if not _is_client_side(entry):
+            keep = union(keep, object_at(entry, "fieldsV1"))
+    return drop_fields(tree, owned_by_documents(tree)[1], keep=keep)
 
 
 def build_claim_patch(tree: JsonObject, paths: Iterable[Sequence[str]]) -> list[JsonObject]:

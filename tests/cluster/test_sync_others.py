@@ -34,6 +34,11 @@ def workload(site: Bench, kind: str, name: str, *, pod: Any = None, **spec: Any)
     return build(site, APPS, kind, name, spec={"selector": {"matchLabels": labels}, "template": template, **spec})
 
 
+async def run_kubectl(control_plane: Any, verb: list[str], text: str) -> None:
+    command = [str(control_plane.kubectl), f"--kubeconfig={control_plane.kubeconfig}", *verb, "--validate=false", "-f-"]
+    await asyncio.to_thread(subprocess.run, command, input=text.encode(), capture_output=True, check=True)
+
+
 async def diff(site: Bench) -> dict[str, Any]:
     found = await compared_by(
         site.admin, Wish(Target(None, None, site.namespace), "site", site.repo.path, "HEAD", True)
@@ -79,15 +84,14 @@ async def test_a_dead_webhook_holds_only_its_objects_and_is_named(site: Bench) -
         await site.admin.delete(f"{hooks}/{site.namespace}")
 
 
-@pytest.mark.parametrize("tool", [["apply"], ["create", "--field-manager=helm"]], ids=["kubectl", "another"])
+@pytest.mark.parametrize("tool", [["apply"], ["create"], ["create", "--field-manager=helm"]], ids=" ".join)
 async def test_adopting_unchanged_objects_changes_nothing(site: Bench, control_plane: Any, tool: list[str]) -> None:
     env = [{"name": "POD", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}]
     claim = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}
     claims = [{"metadata": {"name": "data"}, "spec": claim}]
     text = workload(site, "Deployment", "web", replicas=0, pod={"containers": [{**MAIN, "env": env}]})
     text += workload(site, "StatefulSet", "db", replicas=0, serviceName="db", volumeClaimTemplates=claims)
-    command = [str(control_plane.kubectl), f"--kubeconfig={control_plane.kubeconfig}", *tool, "--validate=false", "-f-"]
-    await asyncio.to_thread(subprocess.run, command, input=text.encode(), capture_output=True, check=True)
+    await run_kubectl(control_plane, tool, text)
 
     async def read_specs() -> list[Any]:
         return [
@@ -97,11 +101,27 @@ async def test_adopting_unchanged_objects_changes_nothing(site: Bench, control_p
     before = await read_specs()
     site.push({"all.yaml": text})
     await site.sync(suspend=True)
-    assert await actions(site) == {"change"}  # the owner marks
+    foreseen = [change.pointer for item in (await diff(site)).values() for change in item.changes]
+    assert {pointer.split("/")[1] for pointer in foreseen} == {"metadata"}
     await site.sync()
     await site.until_ready()
     assert await read_specs() == before
     assert [event for event in site.events if event[1] == "Drifted"] == []
+
+
+async def test_diff_foresees_what_an_adoption_removes(site: Bench, control_plane: Any) -> None:
+    pod = {"containers": [{**MAIN, "ports": [{"containerPort": 80}]}, {**MAIN, "name": "old"}]}
+    await run_kubectl(control_plane, ["apply"], workload(site, "Deployment", "web", replicas=0, paused=True, pod=pod))
+    site.push({"web.yaml": workload(site, "Deployment", "web", replicas=0)})
+    await site.sync(suspend=True)
+    removed = {change.pointer for change in (await diff(site))["web"].changes if change.pointer.startswith("/spec")}
+    containers = "/spec/template/spec/containers"
+    assert removed == {"/spec/paused", f"{containers}/name=main/ports", f"{containers}/name=old"}
+    await site.sync()
+    await site.until_ready()
+    spec = (await site.get("deployments", "web", group=APPS))["spec"]
+    (container,) = spec["template"]["spec"]["containers"]
+    assert ("paused" in spec, "ports" in container) == (False, False)
 
 
 async def test_without_managed_fields_what_others_wrote_stays_and_what_leaves_git_goes(site: Bench) -> None:
