@@ -183,7 +183,7 @@ def _stages_of(leaf: Leaf) -> tuple[str, ...]:
 
 async def _journal(work: Work, _stage: str) -> Denial | None:
     why = _history_problem(work, work.device)
-    # Giving up would release a device that may have a request nobody remembers; only an attestation or a cancel ends this.
+    # Giving up would release a device that may have a request nobody remembers; only a recovery or a cancel ends this.
     return Denial("ClaimHistoryLost", why, is_timed=False) if why else None
 
 

@@ -278,7 +278,7 @@ def judge_end(leaf: Leaf, look: Look, *, now: datetime, still_s: float) -> Wait 
     """Whether what became of an ended leaf is proven.
 
     A device at rest proves it, except for an install that may or may not have added what the device lists now.
-    An install reloads nothing, so time ends it too. Only proof or an attestation ends an activation.
+    An install reloads nothing, so time ends it too. Only proof or a recovery ends an activation.
     """
     rest = judge_rest(look, still_s=still_s)
     if _is_install_over(leaf, now):
