@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import text_at
 from gitops_ctl.kube.answers import KindNotServed
 from gitops_ctl.sync.converge import Pass
+from gitops_ctl.sync.expiry import get_final_health
 from gitops_ctl.sync.health import health_of
 from gitops_ctl.sync.healthchecks import Check, Checks, compile_checks
 from gitops_ctl.sync.model import UNSEEN, Health, HealthStatus, Mode, Unseen, View, Why
@@ -99,6 +100,8 @@ def apply_timeout(
 async def _health(run: Pass, item: ObjectId, check: Check | None, result: Waiting) -> Health:
     desired = run.state.objects.get(item)
     seen = run.see(item, desired.gvk) if desired is not None else None
+    if desired is not None and (final := get_final_health(desired, run.entries.get(item), seen)) is not None:
+        return final
     if desired is not None and isinstance(seen, View) and seen.owner != desired.owner.mark(item):
         # The informer sees with the manager's rights; what is not this unit's is read with those of its account.
         seen = UNSEEN
