@@ -265,11 +265,12 @@ async def test_a_job_with_a_ttl_runs_once_per_content_and_its_outcome_outlives_i
 
     after = site.config_map("after", depends_on=f"Job.batch/{site.namespace}/migrate")
     site.push({**job(site, activeDeadlineSeconds=1), "after.yaml": after})
-    await site.sync()
+    await site.sync(wait=True)
     await until(has_failed)
     assert site.manager.calls["apply", "jobs"] == 1
     await site.restart()
     await site.request()
+    assert (await site.condition(kind="Healthy"))["reason"] == "HealthCheckFailed"
     assert await site.get("configmaps", "after") is None
     assert site.manager.calls["apply", "jobs"] == 0
 
