@@ -172,7 +172,7 @@ def _remote(options: Mapping[str, object], secret: Mapping[str, str]) -> Remote:
 def _tenant(options: Mapping[str, object], secret: Mapping[str, str]) -> Tenant:
     """Root and digest are known after the fetch."""
     require_namespace(_text(options, "namespace"))
-    path = _text(options, "path").strip("/")
+    path = patterns.normalize_folder(_text(options, "path"))
     if not re.fullmatch(patterns.FOLDER_PATH, path):
         hint = "write it from the root of the repository, without . and .., such as clusters/lab"
         raise Refused(f"--path {path!r} is no path of a folder", code=ErrorCode.USAGE, hint=hint)

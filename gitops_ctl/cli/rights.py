@@ -185,9 +185,6 @@ async def _recorded_for_account(client: KubeClient, sync: Sync, *, cluster: str)
         if one.spec.service_account_name == sync.spec.service_account_name and one.spec.kube_config_secret_ref is None:
             owner = OwnerId(cluster, namespace, one.spec.source_ref.name, one.metadata.name)
             found |= await recorded_of(client, one, owner=owner)
-            if one.status.counts.held > len(one.status.held):
-                shown = f"its status names {len(one.status.held)} of {one.status.counts.held} held objects"
-                say(f"Sync/{namespace}/{one.metadata.name}: {shown}; run this again if some stay held", err=True)
     return found
 
 

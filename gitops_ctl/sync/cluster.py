@@ -238,6 +238,16 @@ class LiveCluster:
                     found.append(Entry(identity, kind.version))
         return found
 
+    async def is_namespace_gone(self, name: str) -> bool:
+        """Return True if a namespace surely does not exist. The manager may list namespaces, but not get them."""
+        try:
+            page = await self.client.list_all(
+                "/api/v1/namespaces", label_selector=f"kubernetes.io/metadata.name={name}"
+            )
+        except GitopsError:
+            return False
+        return not page.items
+
     def is_watched(self, kind: GroupVersionKind) -> bool:
         """Whether changes of that kind are heard of."""
         informer = self._informer(kind)
