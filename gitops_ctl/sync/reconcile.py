@@ -30,7 +30,7 @@ from gitops_ctl.sync.pruning import PruneContext, prune
 from gitops_ctl.sync.recovery import load_record, write_again_if_gone
 from gitops_ctl.sync.removal import Pruned
 from gitops_ctl.sync.remove import Remover
-from gitops_ctl.sync.summarise import Drifted, Outcome, describe_unwatched
+from gitops_ctl.sync.summarise import Drifted, Outcome
 from gitops_ctl.sync.unit import Memory, Tried
 from gitops_ctl.sync.waiting import Waiting, judge_health
 from gitops_ctl.sync.world import World
@@ -397,7 +397,7 @@ def _outcome(job: _Work, run: Pass, pruned: Pruned, judged: tuple[Waiting, list[
         failed=health.failed,
         shards=memory.shards,
         entries=len(memory.entries),
-        troubles=describe_unwatched(job.cluster.troubles(job.memory.key)),
+        troubles=tuple(f"{kind}: {text}" for kind, text in sorted(job.cluster.troubles(job.memory.key).items())),
         requested=request_of(job.found.tree) if job.found.forced else "",
         awaits_deletion=job.found.sync.spec.wait,
     )

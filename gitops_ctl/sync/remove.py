@@ -15,7 +15,7 @@ from gitops_ctl.api.names import (
     FIELD_MANAGER,
     LABEL_OWNER,
 )
-from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, NotFound
+from gitops_ctl.core.errors import BlockedError, Conflict, Forbidden, GitopsError, NotFound
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.kube.answers import KindNotServed
@@ -69,10 +69,12 @@ class Remover:
         except Conflict:
             return  # another object has the name now: the next round looks at it afresh
         except GitopsError as error:
-            result.failed[entry.id] = error.message
-            if isinstance(error, BlockedError):
-                result.forbidden.add(entry.id)
-            return
+            if not await self._is_gone_with_namespace(entry, error):
+                result.failed[entry.id] = error.message
+                if isinstance(error, BlockedError):
+                    result.forbidden.add(entry.id)
+                return
+            left = None
         remains = view_of(left) if left is not None else None
         if remains is None:
             result.gone.append(entry.id)
@@ -80,6 +82,11 @@ class Remover:
             result.terminating[entry.id] = remains
         if self.cluster.is_watched(entry.gvk):
             self.cluster.note_removal(entry.id, entry.gvk, left=remains, uid=uid)
+
+    async def _is_gone_with_namespace(self, entry: Entry, error: GitopsError) -> bool:
+        """The account's Role goes with its namespace, so the server then answers 403 instead of 404."""
+        namespace = entry.id.namespace
+        return isinstance(error, Forbidden) and bool(namespace) and await self.cluster.is_namespace_gone(namespace)
 
     async def _resource(self, entry: Entry) -> Resource:
         try:
@@ -94,6 +101,10 @@ class Remover:
             return await self.cluster.client.find(path, account=self.account)
         except KindNotServed:
             return None
+        except Forbidden as error:
+            if await self._is_gone_with_namespace(entry, error):
+                return None
+            raise
 
     async def list_objects(
         self, kind: GroupKind, namespace: str, *, metadata_only: bool = False
@@ -141,8 +152,9 @@ class Remover:
             except NotFound:
                 pass
             except GitopsError as error:
-                result.failed[entry.id] = error.message
-                return
+                if not await self._is_gone_with_namespace(entry, error):
+                    result.failed[entry.id] = error.message
+                    return
             result.gone.append(entry.id)
 
         self.require()

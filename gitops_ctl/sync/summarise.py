@@ -13,7 +13,7 @@ from gitops_ctl.api.sync import SHOWN
 from gitops_ctl.core.clock import to_rfc3339
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, cut, listed, merge_conditions
-from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, int_at, objects_at, text_at
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.sync.model import Held, Recreated
@@ -32,7 +32,9 @@ _NEEDS_A_PERSON: Final = frozenset({ErrorCode.SOURCE_NOT_TRUSTED, ErrorCode.PRUN
 POINTERS = 20
 """Fields of one drifted object that a status names."""
 
-NOT_WATCHED = "read at each interval instead; the chart value `informers` lets the manager watch a kind"
+NOT_WATCHED = (
+    "read at each interval instead; `gitops-ctl rights` or the chart value `informers` lets the manager watch a kind"
+)
 SUSPENDED = "spec.suspend is true: nothing is applied; counts, held and drift are those of the last pass"
 
 
@@ -218,14 +220,6 @@ def _drift_tree(item: Drifted, previous: JsonObject, now: datetime) -> JsonObjec
         "manager": cut(item.manager, limit=256),
         "since": text_at(before, "since") or to_rfc3339(now),
     }
-
-
-def describe_unwatched(troubles: Mapping[GroupVersionKind, str]) -> tuple[str, ...]:
-    """Name the kinds that are not watched; the server's long refusal is the same for each and would crowd out the remedy."""
-    return tuple(
-        f"{kind}: {'forbidden' if 'forbidden' in text else cut(text, limit=80)}"
-        for kind, text in sorted(troubles.items())
-    )
 
 
 def _ready(outcome: Outcome, *, sync: str) -> Condition:

@@ -308,3 +308,24 @@ async def test_a_sync_that_applies_itself_does_not_wait_for_its_own_finalizer(si
     await site.admin.delete(site.sync_path())
     await until_gone(site, "syncs", "site", group="gitops-ctl.dev/v1alpha1")
     assert await site.get("configmaps", "anchor") is None
+
+
+async def test_objects_count_as_gone_when_their_namespace_took_the_right_to_read_them_along(site: Bench) -> None:
+    space, rbac = f"{site.namespace}-app", {"group": f"{RBAC}/v1"}
+    subject = {"kind": "ServiceAccount", "name": "least", "namespace": site.namespace}
+    await site.admin.create("/api/v1/namespaces", manifest("Namespace", space))
+    rules = [{"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get", "create", "patch"]}]
+    role = manifest("Role", "least", f"{RBAC}/v1", rules=rules)
+    bound = manifest(
+        "RoleBinding", "least", f"{RBAC}/v1", roleRef={"kind": "Role", "name": "least"}, subjects=[subject]
+    )
+    await site.admin.create(site.path("roles", namespace=space, **rbac), role)
+    await site.admin.create(site.path("rolebindings", namespace=space, **rbac), bound)
+    pushed = files(manifest("ConfigMap", "inside"))
+    site.push(pushed)
+    await site.sync(prune=PRUNE, targetNamespace=space, serviceAccountName="least")
+    await site.until_ready()
+    await site.admin.delete(f"/api/v1/namespaces/{space}")
+    await until_gone(site, "namespaces", space, namespace="")
+    await site.until_ready(commit=site.push(delete=list(pushed)))
+    assert await site.inventory() == []

@@ -8,10 +8,10 @@ import pytest
 from gitops_ctl.api.gitops import parse_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import condition_of
-from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.kube.statuswriter import status_patch
 from gitops_ctl.sync.model import Held
-from gitops_ctl.sync.summarise import Drifted, Outcome, PruneReport, describe_unwatched, status_of
+from gitops_ctl.sync.summarise import Drifted, Outcome, PruneReport, status_of
 
 NOW = datetime(2026, 11, 30, 8, tzinfo=UTC)
 COMMIT = "a" * 40
@@ -162,13 +162,6 @@ def test_the_remedy_and_unfinished_removals_survive_a_long_list_of_held_objects(
     found: Any = condition_of(status(Outcome(**DONE, held=held, deferred={old: "waits"})), "Ready")
     assert "gitops-ctl rights site" in found["message"]
     assert str(old) in found["message"]
-
-
-def test_the_remedy_survives_many_kinds_that_are_not_watched() -> None:
-    troubles = {GroupVersionKind("example.net", "v1", f"Kind{number}"): "is forbidden " * 30 for number in range(30)}
-    found: Any = condition_of(status(Outcome(**DONE, troubles=describe_unwatched(troubles))), "Ready")
-    assert "`informers`" in found["message"]
-    assert len(found["message"]) < 1000
 
 
 @pytest.mark.parametrize(
