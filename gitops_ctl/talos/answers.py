@@ -25,7 +25,8 @@ from gitops_ctl.talos.tunnel import Failure
 
 M = TypeVar("M", bound=Message)
 
-_ANOTHER_APPLY = "another apply configuration is already in progress"
+_BUSY = ("another apply configuration is already in progress", "node is rebooting")
+"""Talos refuses with these before it reads the request; only 1.12 and 1.13 have the second one."""
 _DOWN = (grpc.StatusCode.UNAVAILABLE, grpc.StatusCode.DEADLINE_EXCEEDED, grpc.StatusCode.CANCELLED)
 _CONTENT = (grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.UNIMPLEMENTED, grpc.StatusCode.RESOURCE_EXHAUSTED)
 _RIGHTS = (grpc.StatusCode.PERMISSION_DENIED, grpc.StatusCode.UNAUTHENTICATED)
@@ -57,9 +58,10 @@ def apply_error_of(
     """
     code, details = error.code(), error.details() or ""
     if code in _CONTENT:
-        return ApplyRefused(single_errors(details, known=known), subject=subject)
-    if code is grpc.StatusCode.FAILED_PRECONDITION and _ANOTHER_APPLY in details:
-        return MachineBusy(f"ApplyConfiguration: {_ANOTHER_APPLY}", subject=subject)
+        # Before 1.14 a change that needs a reboot is refused with a diff, which may hold secrets of the old configuration.
+        return ApplyRefused(single_errors(details.partition("\ndiff:\n")[0], known=known), subject=subject)
+    if code is grpc.StatusCode.FAILED_PRECONDITION and any(text in details for text in _BUSY):
+        return MachineBusy(f"ApplyConfiguration: {said_about(details, known=known)}", subject=subject)
     never_sent = code is grpc.StatusCode.UNAVAILABLE and failure is not None and not failure.sent
     if code in _RIGHTS or never_sent:
         return error_of(error, method="ApplyConfiguration", subject=subject, failure=failure)

@@ -38,6 +38,8 @@ READ_S: Final = 30.0
 APPLY_S: Final = 60.0
 _MESSAGE_BYTES: Final = 32 * 2**20
 _MOST_ITEMS: Final = 5000
+_FIRST_VERSION: Final = "1"
+_NO_CHANGES: Final = "No changes."
 _KUBE_PROXY_MANIFEST: Final = "10-kube-proxy"
 _MACHINE_TYPES: Final[Mapping[int, MachineType]] = {
     config_pb2.UNKNOWN: "unknown",
@@ -145,13 +147,21 @@ class TalosClient:
     async def machine_config(self, which: Literal["v1alpha1", "persistent"]) -> bytes:
         """The configuration exactly as it was submitted: the active one (`v1alpha1`), or the saved one.
 
+        After a boot from disk Talos publishes no `persistent` resource until a configuration is saved. The saved one is then the
+        active one, unless that was written since the boot, as only a `try` does. In that case the result is empty: not known.
+
         Raises:
             AnswerUnusable: the machine has none.
         """
-        spec = await self._get(resources.MACHINE_CONFIGS, which)
-        if spec is None:
-            raise AnswerUnusable(f"the machine has no configuration {which}", subject=self._address)
-        return bytes(spec.yaml_marshalled)
+        kind = resources.MACHINE_CONFIGS
+        found = await self._get_resource(kind, which)
+        if found is None and which == "persistent":
+            found = await self._get_resource(kind, "v1alpha1")
+            if found is not None and found.metadata.version != _FIRST_VERSION:
+                return b""
+        if found is None:
+            raise AnswerUnusable("the machine has no configuration", subject=self._address)
+        return bytes(self._decode(kind, found).yaml_marshalled)
 
     async def apply_configuration(self, data: bytes, *, dry_run: bool) -> ApplyResult:
         """Hand over a whole configuration, to be taken without a reboot.  Sent once; also a dry run ends a `TRY` of somebody else.
@@ -176,7 +186,7 @@ class TalosClient:
             mode=machine_pb2.ApplyConfigurationRequest.Mode.Name(one.mode),
             mode_details=said_about(said, known=known),
             warnings=tuple(said_about(text, known=known) for text in one.warnings),
-            changed=bool(difference) if dry_run else None,
+            changed=difference.strip() not in ("", _NO_CHANGES) if dry_run else None,
         )
 
     async def services(self) -> Mapping[str, ServiceState]:
@@ -275,6 +285,13 @@ class TalosClient:
 
     async def _get(self, kind: ResourceKind[M], name: str) -> M | None:
         """The spec of one resource, or None when there is none of that name."""
+        found = await self._get_resource(kind, name)
+        return None if found is None else self._decode(kind, found)
+
+    def _decode(self, kind: ResourceKind[M], resource: state_pb2.Resource) -> M:
+        return decoded(kind.message, resource.spec.proto_spec, what=kind.name, subject=self._address)
+
+    async def _get_resource(self, kind: ResourceKind[M], name: str) -> state_pb2.Resource | None:
         assert self._state is not None
         async with self._call(f"Get {kind.name}/{name}"):
             try:
@@ -284,7 +301,7 @@ class TalosClient:
                 if error.code() is grpc.StatusCode.NOT_FOUND:
                     return None
                 raise
-        return decoded(kind.message, answer.resource.spec.proto_spec, what=kind.name, subject=self._address)
+        return answer.resource
 
     async def _list(self, kind: ResourceKind[M]) -> Mapping[str, M]:
         """Every resource of one kind, by its name."""
@@ -294,9 +311,7 @@ class TalosClient:
             request = state_pb2.ListRequest(namespace=kind.namespace, type=kind.name)
             async for answer in self._state.List(request, timeout=READ_S, metadata=self._metadata):
                 one: state_pb2.Resource = answer.resource
-                found[one.metadata.id] = decoded(
-                    kind.message, one.spec.proto_spec, what=kind.name, subject=self._address
-                )
+                found[one.metadata.id] = self._decode(kind, one)
                 if len(found) > _MOST_ITEMS:
                     raise AnswerUnusable(f"List {kind.name}: the answer has no end", subject=self._address)
         return found

@@ -2,7 +2,7 @@
 
 import asyncio
 import base64
-from contextlib import AbstractAsyncContextManager
+from contextlib import AbstractAsyncContextManager, contextmanager
 
 import pytest
 import yaml
@@ -301,3 +301,12 @@ async def test_what_cannot_be_forwarded_is_told(control_plane_machine: MachineBe
     async with through(control_plane_machine, "192.0.2.7") as machine:
         with pytest.raises(NotAuthorised, match="no request forwarding"):
             await machine.require_identity()
+
+
+async def test_a_refusal_of_talos_1_13_shows_nothing_of_the_old_configuration(tmp_path) -> None:
+    base = machine_config(form="legacy")
+    with contextmanager(machine_bench)(tmp_path, config=base, version="v1.13.9") as bench:
+        async with bench.client() as client:
+            with pytest.raises(ApplyRefused) as refused:
+                await client.apply_configuration(base.replace(SECRET.encode(), b"another.token"), dry_run=True)
+    assert refused.value.errors == ("this config change can't be applied in immediate mode",)

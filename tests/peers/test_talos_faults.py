@@ -10,6 +10,7 @@ import grpc
 import pytest
 from google.protobuf import duration_pb2, empty_pb2
 
+from gitops_ctl.cni.worker.machine import read_configuration
 from gitops_ctl.netpb.cosi import state_pb2
 from gitops_ctl.netpb.talos.machine import machine_pb2
 from gitops_ctl.talos import client as client_module
@@ -181,6 +182,14 @@ class TestOrderOfAnApply:
         async with asyncio.timeout(20):
             while machine.state()["active"] != config_hash(BASE):
                 await asyncio.sleep(0.1)
+
+    async def test_a_try_after_a_boot_from_disk_is_not_taken_for_the_saved_configuration(self, control_plane_machine):
+        await applied(control_plane_machine, mode="TRY")
+        async with control_plane_machine.client() as client:
+            assert not (await read_configuration(client, base=None)).is_settled
+            control_plane_machine.machine.reboot()
+        async with control_plane_machine.client() as client:
+            assert (await read_configuration(client, base=None)).is_settled
 
     @pytest.mark.parametrize("what", ["dry run", "refused"])
     async def test_any_other_apply_ends_a_try_even_one_that_does_nothing(

@@ -58,6 +58,7 @@ def test_a_call_that_changes_nothing_may_be_repeated_or_waits(code, failure, kin
         (CODE.UNIMPLEMENTED, "the REBOOT mode is not supported", None, ApplyRefused),
         (CODE.RESOURCE_EXHAUSTED, "larger than max", None, ApplyRefused),
         (CODE.FAILED_PRECONDITION, "another apply configuration is already in progress", None, MachineBusy),
+        (CODE.FAILED_PRECONDITION, "configuration was already applied and node is rebooting", None, MachineBusy),
         (CODE.FAILED_PRECONDITION, "something else", None, ApplyUnknown),
         (CODE.PERMISSION_DENIED, "not authorized", None, NotAuthorised),
         (CODE.UNAVAILABLE, "", DOWN, MachineUnreachable),

@@ -1,5 +1,6 @@
 """A stand-in for one Talos machine: its API over mutual TLS, and its manifest controller against a real API server.
 
-It imitates what the published source of Talos v1.14.0 does, texts included.  Only demos and tests run it, and it uses nothing of
+It follows the source of siderolabs/talos at v1.14.0-rc.1, and at v1.11.6 and v1.13.9 where a comment says so. Paths in comments
+are relative to that repository; `machined/` stands for `internal/app/machined/`. Only demos and tests run it, and it uses nothing of
 the product but the generated stubs.
 """

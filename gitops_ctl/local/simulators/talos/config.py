@@ -1,4 +1,7 @@
-"""What a machine understands of its configuration, and what it refuses (the part that the tests need)."""
+"""What a machine understands of its configuration, and what it refuses (the part that the tests need).
+
+Sources: pkg/machinery/config/types/k8s/proxy.go and pkg/machinery/config/container/validate.go.
+"""
 
 import re
 from dataclasses import dataclass
@@ -10,6 +13,8 @@ import yaml
 CONTROL_PLANE_ONLY = ("KubeProxyConfig", "KubeFlannelCNIConfig", "KubeAPIServerConfig", "KubeSchedulerConfig")
 MODES = ("iptables", "ipvs", "nftables")
 DEFAULT_IMAGE = "registry.k8s.io/kube-proxy:v1.36.3"
+_READ_AT_BOOT = ("type", "token", "env", "files", "udev", "disks", "systemDiskEncryption")
+"""Members of `machine` that CanApplyImmediate does not exempt (machined/pkg/runtime/v1alpha1/v1alpha1_runtime.go, 1.13)."""
 _CONFLICT = "{what} config in v1alpha1 config ({path}) can't be used with {document} document, please remove it to avoid conflicts"
 
 
@@ -99,6 +104,11 @@ class Config:
         block = self.block("machine", "features", "kubePrism") or {}
         return int(block.get("port", 7445)) if block.get("enabled") else None
 
+    @property
+    def boot_settings(self) -> dict[str, Any]:
+        """The settings that Talos before 1.14 changes only with a reboot."""
+        return {name: value for name, value in (self.block("machine") or {}).items() if name in _READ_AT_BOOT}
+
     def block(self, *path: str) -> dict[str, Any] | None:
         """What the older document has at a place."""
         found: Any = self.legacy or {}
@@ -121,7 +131,7 @@ class Config:
             mode = document["mode"]
             warnings.append(f'proxy mode "{mode}" is not recommended, please switch to nftables if possible')
         if document.get("enabled", True) and document.get("extraArgs"):
-            warnings.append("extraArgs is not recommended, please use config instead")
+            warnings.append("extra arguments for kube-proxy may not work as expected, please use configuration instead")
         return warnings
 
     def _errors(self, machine_type: str) -> Any:

@@ -1,6 +1,8 @@
 """The manifest controller of a control plane: creates what is neither in the inventory nor in the cluster, and never deletes.
 
 It runs when its inputs change and at no other time: an object that somebody deleted, and that the inventory lists, stays away.
+Source: machined/pkg/controllers/k8s/manifest_apply.go. Talos 1.11 and 1.12 have no inventory and create such an object again at
+their next run, which is not simulated.
 """
 
 import asyncio

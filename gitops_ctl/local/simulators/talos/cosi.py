@@ -1,4 +1,8 @@
-"""The state service: resources that follow from the active configuration; reading only."""
+"""The state service: resources that follow from the active configuration; reading only.
+
+Types and ids are those of pkg/machinery/resources/, the same from 1.11 to 1.14 except BootIDs, which 1.14 adds and the migration
+does not read. The refusals are those of internal/app/resources/access.go.
+"""
 
 import hashlib
 from collections.abc import AsyncIterator, Callable
@@ -33,6 +37,7 @@ class Held:
 
     spec: Message
     shown: object = None
+    version: int = 0
 
     @property
     def yaml(self) -> str:
@@ -47,7 +52,9 @@ class Held:
 def _configs(machine: Machine) -> dict[str, Held]:
     texts = {"v1alpha1": machine.active.text, "persistent": machine.state.persistent}
     return {
-        name: Held(config_pb2.MachineConfigSpec(yaml_marshalled=text), text.decode()) for name, text in texts.items()
+        name: Held(config_pb2.MachineConfigSpec(yaml_marshalled=texts[name]), texts[name].decode(), version)
+        for name, version in machine.config_versions.items()
+        if version
     }
 
 
@@ -233,7 +240,7 @@ def _events(request: Any, known: dict[str, bytes], live: dict[str, Held]) -> lis
 
 def _resource(request: Any, name: str, held: Held) -> state_pb2.Resource:
     data = held.spec.SerializeToString(deterministic=True)
-    version = str(int.from_bytes(hashlib.sha256(data).digest()[:4]))
+    version = str(held.version or int.from_bytes(hashlib.sha256(data).digest()[:4]))
     metadata = state_pb2.Metadata(
         namespace=request.namespace, type=request.type, id=name, version=version, phase="running"
     )

@@ -1,6 +1,7 @@
 """One machine at run time: its configurations, and everything that follows from the active one."""
 
 import asyncio
+import re
 import time
 import uuid
 from collections.abc import Callable
@@ -60,6 +61,10 @@ class Machine:
         self.state.save()
         self.boot_id = str(uuid.uuid4())
         self.active = Config(self.state.persistent)
+        # A configuration that was read from disk is not published as `persistent` (machined/pkg/controllers/config/acquire.go).
+        # A resource has version 1 when it is created and the next one after each write
+        # (SetConfig in machined/pkg/runtime/v1alpha2/v1alpha2_state.go).
+        self.config_versions = {"v1alpha1": 1, "persistent": 0}
         self._rendered = self.active
         self._render_at = self._services_from = time.monotonic()
 
@@ -80,6 +85,11 @@ class Machine:
         return _TYPES[self.machine_type]
 
     @property
+    def release(self) -> tuple[int, ...]:
+        """Major and minor version of Talos."""
+        return tuple(int(part) for part in re.findall(r"\d+", self.state.version)[:2])
+
+    @property
     def trying(self) -> bool:
         return self._rollback is not None
 
@@ -91,6 +101,7 @@ class Machine:
             self._rollback = asyncio.create_task(self._roll_back(try_s))
         else:
             self.state.persistent = config.text
+            self.config_versions["persistent"] += 1
         self.state.applies.append({"mode": mode, "sha256": sha256(config.text)})
         self.state.save()
         if mode == "STAGED":
@@ -105,7 +116,10 @@ class Machine:
             self._rollback = None
 
     def services(self) -> dict[str, Service]:
-        """By name; the kubelet is away for a moment after an apply."""
+        """By name; the kubelet is away for a moment after an apply.
+
+        A service that does not run has no resource (machined/pkg/controllers/v1alpha1/service.go).
+        """
         names = list(SERVICES["worker" if self.machine_type == "worker" else "controlplane"])
         if time.monotonic() < self._services_from:
             names.remove("kubelet")
@@ -119,7 +133,7 @@ class Machine:
         return {MANIFEST: kube_proxy(proxy)} if proxy.enabled else {}
 
     def static_pods(self) -> dict[str, bool]:
-        """Readiness by name."""
+        """Readiness by `namespace/name` (machined/pkg/controllers/k8s/kubelet_static_pod.go)."""
         if self.machine_type != "controlplane":
             return {}
         return {f"kube-system/{name}-{self.state.nodename}": self.staging.static_pods_ready for name in STATIC_PODS}
@@ -140,6 +154,7 @@ class Machine:
         if config.text != self.active.text:
             self._services_from = now + self.staging.restart_s
         self.active = config
+        self.config_versions["v1alpha1"] += 1
         self.changed()
         # What time alone changes.
         for due in (self._render_at, self._services_from):

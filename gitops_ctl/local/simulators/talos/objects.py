@@ -1,4 +1,7 @@
-"""The objects that a control plane renders for kube-proxy, and the bookkeeping around them."""
+"""The objects that a control plane renders for kube-proxy, and the bookkeeping around them.
+
+Sources: machined/pkg/controllers/k8s/manifest.go and internal/k8stemplates/kube-proxy.go beside it.
+"""
 
 import hashlib
 from typing import Any

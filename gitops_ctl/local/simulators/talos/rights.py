@@ -1,4 +1,4 @@
-"""Who may call what, and where a call may go."""
+"""Who may call what (machined/pkg/system/services/machined.go), and where a call may go (internal/app/apid/pkg/director/director.go)."""
 
 import grpc
 

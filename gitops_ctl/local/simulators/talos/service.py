@@ -87,7 +87,7 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
     async def _apply(
         self, request: machine_pb2.ApplyConfigurationRequest, context: CallContext
     ) -> machine_pb2.ApplyConfigurationResponse:
-        # whole: the order of the server, step by step
+        # whole: the order of ApplyConfiguration in machined/internal/server/v1alpha1/v1alpha1_server.go
         machine, mode = self._machine, request.mode
         if mode != _Modes.Value("TRY"):
             machine.cancel_rollback()
@@ -110,11 +110,16 @@ class MachineService(machine_pb2_grpc.MachineServiceServicer):
         except InvalidError as error:
             await context.abort(grpc.StatusCode.INVALID_ARGUMENT, str(error))
             raise
+        difference = _difference(machine.active.text, config.text)
+        needs_reboot = machine.release < (1, 14) and config.boot_settings != machine.active.boot_settings
+        if needs_reboot and mode != _Modes.Value("STAGED"):
+            text = f"this config change can't be applied in immediate mode\ndiff:\n{difference}"
+            await context.abort(grpc.StatusCode.INVALID_ARGUMENT, text)
         if mode == _Modes.Value("AUTO"):
             mode = machine_pb2.ApplyConfigurationRequest.NO_REBOOT
         details = _STAGED if mode == _Modes.Value("STAGED") else _APPLIED
         if request.dry_run:
-            said = f"Dry run summary:\n{details} (skipped in dry-run).\n{_difference(machine.active.text, config.text)}"
+            said = f"Dry run summary:\n{details} (skipped in dry-run).\nConfig diff:\n\n{difference or 'No changes.'}"
             answer = machine_pb2.ApplyConfiguration(mode=mode, mode_details=said)
             return machine_pb2.ApplyConfigurationResponse(messages=[answer])
         seconds = request.try_mode_timeout.ToSeconds() if request.HasField("try_mode_timeout") else 60
@@ -146,5 +151,4 @@ def unclosed_archive(kubeconfig: bytes) -> bytes:
 
 def _difference(before: bytes, after: bytes) -> str:
     lines = difflib.unified_diff(before.decode().splitlines(), after.decode().splitlines(), lineterm="")
-    text = "\n".join(lines)
-    return f"Config diff:\n\n{text}" if text else "No changes."
+    return "\n".join(lines)
