@@ -1921,6 +1921,15 @@ spec:
                       type: object
                     maxItems: 64
                     type: array
+                  ignoredFeatures:
+                    description: Helm values of Cilium features, such as `bpf.masquerade`, that need the replacement and do
+                      not stop the switch to `enabled`.
+                    items:
+                      maxLength: 128
+                      minLength: 1
+                      type: string
+                    maxItems: 32
+                    type: array
                   maxParallelWorkers:
                     default: 1
                     description: Workers that are changed at the same time; control planes go one at a time.
@@ -2827,6 +2836,14 @@ spec:
                       servicePort:
                         maxLength: 256
                         type: string
+                      dependentFeatures:
+                        description: Helm values of the features that are turned on and need the kube-proxy replacement.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 20
+                        type: array
                     required:
                     - present
                     - mode

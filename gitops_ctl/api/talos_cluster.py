@@ -99,6 +99,10 @@ class ClusterCni(Model):
     """Image of kube-proxy where the configuration names none."""
     denied_versions: Annotated[tuple[DeniedVersion, ...], Field(max_length=64)] = ()
     """Versions that stop a switch before it begins."""
+    ignored_features: Annotated[
+        tuple[Annotated[str, Field(min_length=1, max_length=128)], ...], Field(max_length=32)
+    ] = ()
+    """Helm values of Cilium features, such as `bpf.masquerade`, that need the replacement and do not stop the switch to `enabled`."""
     max_parallel_workers: Annotated[int, Field(ge=1, le=1000)] = 1
     """Workers that are changed at the same time; control planes go one at a time."""
     consent_cleanup: bool = True

@@ -79,6 +79,8 @@ class CiliumObservation(Model):
     service_host: ShortText | None = None
     """KUBERNETES_SERVICE_HOST of the agents; left out: not set."""
     service_port: ShortText | None = None
+    dependent_features: Names = ()
+    """Helm values of the features that are turned on and need the kube-proxy replacement."""
 
 
 class ProxyObservation(Model):

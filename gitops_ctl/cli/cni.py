@@ -24,9 +24,10 @@ from gitops_ctl.cli.preparing import (
     replace_file,
     say_what_to_sign,
     show_change,
-    show_lines,
+    show_patch,
 )
 from gitops_ctl.cni.announcement import announcement
+from gitops_ctl.cni.features import FEATURE_NAMES
 from gitops_ctl.cni.values import Locator, ValuesPlan, ValuesRefused, Wanted, plan_values
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -54,9 +55,25 @@ def cni() -> None:
     "--key-prefix", default="", metavar="KEYS", help="Keys above the values in the file PATH, with dots between."
 )
 @click.option("--port", type=click.IntRange(1, 65535), default=7445, show_default=True, help="Port of KubePrism.")
+@click.option(
+    "--ignore-feature",
+    "ignored",
+    type=click.Choice(FEATURE_NAMES),
+    metavar="VALUE",
+    multiple=True,
+    help="Helm value of a feature that may break without the replacement, such as bpf.masquerade.  Repeatable.",
+)
 @output_option
 def values(  # noqa: PLR0913 - one parameter for each option
-    path: Path, *, target: Mode, kind: str, name: str, key_prefix: str, port: int, output: Format
+    path: Path,
+    *,
+    target: Mode,
+    kind: str,
+    name: str,
+    key_prefix: str,
+    port: int,
+    ignored: tuple[str, ...],
+    output: Format,
 ) -> int:
     """Show what must change in the Cilium values at PATH, a file or a folder of a checkout.
 
@@ -68,7 +85,7 @@ def values(  # noqa: PLR0913 - one parameter for each option
     locator = Locator(path="" if inside == "." else inside, kind=kind, name=name, key_prefix=key_prefix)
     files = files_below(root)
     try:
-        plan = _plan(files, locator, Wanted(target, kube_prism_port=port))
+        plan = _plan(files, locator, Wanted(target, kube_prism_port=port, ignored_features=ignored))
     except ValuesRefused as refused:
         raise _with_candidates(refused) from None
     diff = list(_differences(files, plan))
@@ -186,7 +203,7 @@ def _say(plan: ValuesPlan, diff: list[str]) -> None:
         say(f"note: {warning}")
     if not diff:
         say("nothing to change: the values are there already")
-    show_lines(diff)
+    show_patch(diff)
 
 
 def _result(plan: ValuesPlan, target: Mode, diff: list[str]) -> Result:

@@ -5,8 +5,10 @@ Nothing is committed and nothing is sent: signing belongs to the person's own Gi
 
 import difflib
 import io
+import re
 import shlex
 import stat
+import sys
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
@@ -24,6 +26,7 @@ from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.splice import ABSENT, Edit, SpliceRefused, documents_in, splice, value_in
 
 SAME, CHANGED = 0, 2
+_CONTROL = re.compile(r"(?!\t|\r\Z)[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,6 +195,18 @@ def show_lines(lines: Iterable[str]) -> None:
     """Lines of files, without what could steer a terminal."""
     for line in lines:
         click.echo("\t".join(map(clean, line.removesuffix("\r").split("\t"))))  # noqa: TID251
+
+
+def show_patch(lines: Iterable[str]) -> None:
+    """Print a diff that is meant for `git apply`.
+
+    A pipe or file gets carriage returns, byte order marks and unusual spaces as they are; other control characters are blanked.
+    """
+    if sys.stdout.isatty():
+        show_lines(lines)
+        return
+    for line in lines:
+        click.echo(_CONTROL.sub(" ", line))  # noqa: TID251
 
 
 def show_change(file: Path, *, before: bytes, after: bytes) -> None:

@@ -30,6 +30,13 @@ def is_left_over(cluster: Cluster, operations: Sequence[Operation], *, break_loc
     return break_lock if holder is None else holder.is_over
 
 
+def find_orphan(cluster: Cluster, operations: Sequence[Operation]) -> Lock | None:
+    """Return the lock if its operation was deleted; only a person frees it then."""
+    lock = cluster.record.lock
+    is_orphan = lock is not None and lock.kind == KIND and all(one.uid != lock.uid for one in operations)
+    return lock if is_orphan else None
+
+
 def turn(cluster: Cluster, operations: Sequence[Operation]) -> Operation | None:
     """The operation whose turn it is: the holder of the lock, else the oldest that is not over."""
     waiting = sorted((one for one in operations if not one.is_over), key=lambda one: (one.created, one.key.name))

@@ -5,8 +5,21 @@ from dataclasses import dataclass
 from typing import Final
 
 from gitops_ctl.cni.mode import Replacement, is_asked, replacement_of, shown_value
-from gitops_ctl.cni.model import CiliumSeen, Cluster, Lock, Mode, Observed, Operation, Problem, RollOut, Row
+from gitops_ctl.cni.model import (
+    CiliumSeen,
+    Clock,
+    Cluster,
+    Lock,
+    Mode,
+    Observed,
+    Operation,
+    Problem,
+    RollOut,
+    Row,
+    Said,
+)
 from gitops_ctl.core.conditions import listed
+from gitops_ctl.core.moment import to_rfc3339
 
 DEFAULT_PORT: Final = 7445
 """Port of KubePrism where no machine names another (section 11)."""
@@ -105,6 +118,19 @@ def problems(found: Iterable[Problem]) -> str:
 def waits_for_lock(lock: Lock) -> str:
     """Who holds the cluster."""
     return f"waits for the lock of the cluster, which {lock.kind} {lock.holder} holds since {lock.since}"
+
+
+def describe_orphan(lock: Lock) -> str:
+    """Describe a lock whose operation was deleted, and how to free it."""
+    return (
+        f"TalosOperation {lock.holder} was deleted and has held the lock since {lock.since}; no switch can start; "
+        "check the machines, then set spec.cni.operation.breakLock: true in Git"
+    )
+
+
+def describe_timeout(clock: Clock, last: Said) -> str:
+    """Describe an operation that ran out of time although none of its single waits did."""
+    return f"the switch has run since {to_rfc3339(clock.started)} without finishing; last state: {last.message}"
 
 
 def pending_steering(name: str) -> str:

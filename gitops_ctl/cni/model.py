@@ -183,6 +183,7 @@ class CiliumSeen:
     version: str = ""
     service_host: str = ""
     service_port: str = ""
+    dependent_features: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -413,12 +414,7 @@ class Record:
 
 @dataclass(frozen=True, slots=True)
 class Cluster:
-    """One TalosCluster.
-
-    Attributes:
-        consent: value of the consent annotation in the cluster; what it is worth, only provenance tells.
-        locator: `spec.cni.values`, None when it is not there.
-    """
+    """One TalosCluster; `consent` is the live annotation, which only provenance makes valid, and `locator` is `spec.cni.values`."""
 
     key: NamespacedName
     uid: str
@@ -430,6 +426,7 @@ class Cluster:
     locator: JsonObject | None = None
     contract: str = ""
     denied: tuple[Denied, ...] = ()
+    ignored_features: tuple[str, ...] = ()
     parallel: int = 1
     cleanup: bool = True
     steering: Steering = Steering()

@@ -15,6 +15,7 @@ from gitops_ctl.cni.mode import next_baseline
 from gitops_ctl.cni.model import (
     Action,
     Authority,
+    Clock,
     Cluster,
     Consumed,
     Introduction,
@@ -32,6 +33,9 @@ from gitops_ctl.cni.model import (
 )
 from gitops_ctl.cni.plan_start import asked_for, inherited_now, unrecorded
 from gitops_ctl.cni.steps import (
+    MACHINE_S,
+    OPERATION_CLOCK,
+    OPERATION_S,
     SOMEWHERE,
     WORKER_CLOCK,
     Judge,
@@ -39,6 +43,7 @@ from gitops_ctl.cni.steps import (
     Verdict,
     View,
     asked,
+    clock_of,
     fresh_look,
     overdue,
     set_back,
@@ -132,6 +137,8 @@ def plan(world: World) -> Decision:
     others = tuple(_queued(one, cluster) for one in operations if not one.is_over and one is not current)
     decision = _current(world, current) if current is not None else _idle(world)
     problem = found if isinstance(found, Problem) else None
+    if (orphan := lock.find_orphan(cluster, operations)) is not None:
+        problem = Problem("LockOrphaned", messages.describe_orphan(orphan))
     return replace(decision, states=(*decision.states, *others), problem=problem)
 
 
@@ -209,7 +216,27 @@ def _running(world: World, operation: Operation) -> Decision:
         again = replace(state, steering=mirror, rows=resumed(state.rows))
         return _only(world, operation, _entered(world, replace(operation, state=again), _step(operation)))
     state = replace(state, steering=mirror, noted=_note(world, operation), clocks=set_back(state, now=world.now))
+    return _step_within_deadline(world, replace(operation, state=state))
+
+
+def _step_within_deadline(world: World, operation: Operation) -> Decision:
+    state = operation.state
+    overall = _operation_clock(world, state)
+    if world.now >= overall.deadline:
+        said = Said("OperationTimeout", messages.describe_timeout(overall, state.said))
+        return _only(world, operation, _paused(world, operation, said))
+    if overall not in state.clocks:
+        state = replace(state, clocks=(*state.clocks, overall))
     return _stepped(world, replace(operation, state=state))
+
+
+def _operation_clock(world: World, state: State) -> Clock:
+    """Return the clock that spans all steps, started now if it does not run.
+
+    The clock of a single wait starts again when its condition comes back, so conditions that alternate would never time out.
+    """
+    seconds = OPERATION_S + MACHINE_S * len(world.machines)
+    return state.clock(OPERATION_CLOCK) or clock_of(OPERATION_CLOCK, seconds, now=world.now)
 
 
 def _found_again(world: World, operation: Operation) -> State:
@@ -353,15 +380,16 @@ def _advanced(world: World, operation: Operation, *, noted: str) -> State:
 
 
 def _entered(world: World, operation: Operation, step: Step) -> State:
-    """The first moment of a step, also of one that is done again: no clock has begun, and it has a question of its own.
+    """The first moment of a step, also of one that is done again: none of its clocks has begun, and it has a question of its own.
 
     What was claimed stays until its receipt is taken in.
     """
     before = operation.state
     kept = tuple(one for one in before.requests if one.action.is_effect and one.id in operation.claims)
     message = "sets the mode of the cluster" if step.judge is None else "waits for the cluster worker to look"
+    clocks = (_operation_clock(world, before),)
     state = replace(
-        before, phase=step.phase, step=step.name, clocks=(), requests=kept, said=Said("", message), noted=""
+        before, phase=step.phase, step=step.name, clocks=clocks, requests=kept, said=Said("", message), noted=""
     )
     return _asking(world, operation, state) if step.judge is not None else state
 

@@ -6,8 +6,17 @@ Pure.  What is unknown refuses as well: a check that cannot be made is not passe
 from collections.abc import Iterator, Sequence
 from typing import Final
 
+from gitops_ctl.cni.features import describe_blocking
 from gitops_ctl.cni.messages import prism_port
-from gitops_ctl.cni.mode import Replacement, current_mode, is_proxy_gone, proxy_missing, replacement_of, serves
+from gitops_ctl.cni.mode import (
+    Replacement,
+    current_mode,
+    is_asked,
+    is_proxy_gone,
+    proxy_missing,
+    replacement_of,
+    serves,
+)
 from gitops_ctl.cni.model import Cluster, Machine, MachineSeen, Mode, Observed, Problem
 from gitops_ctl.cni.versions import is_in, version_of
 from gitops_ctl.core.codes import ErrorCode
@@ -33,9 +42,21 @@ def refusals(cluster: Cluster, machines: Sequence[Machine], observed: Observed, 
     found += _cilium(observed)
     if target is Mode.REPLACED:
         found += _kube_prism(machines, observed)
+    elif (blocked := check_features(cluster, observed)) is not None:
+        found.append(blocked)
     found += _contract(cluster, machines, observed)
     found += _denied(cluster, observed)
     return list(dict.fromkeys(found))
+
+
+def check_features(cluster: Cluster, observed: Observed) -> Problem | None:
+    """Return why the replacement must stay on. Once it is off nothing is refused: kube-proxy is then needed at once."""
+    cilium = observed.cilium
+    if cilium is None or not is_asked(cilium, Mode.REPLACED):
+        return None
+    blocking = describe_blocking(cilium.dependent_features, ignored=cluster.ignored_features)
+    remedy = "turn them off before kubeProxyReplacement is changed, or list them in spec.cni.ignoredFeatures"
+    return Problem("FeatureNeedsReplacement", f"{blocking}; {remedy}") if blocking else None
 
 
 def is_done_already(cluster: Cluster, machines: Sequence[Machine], observed: Observed, *, target: Mode) -> bool:
@@ -69,7 +90,8 @@ def trouble_of(machine: Machine, seen: MachineSeen | None) -> Problem | None:
     if not seen.hash_active or seen.hash_active != seen.hash_persistent:
         return Problem(
             "StagedConfigPending",
-            f"{name}: the active and the persistent machine configuration differ; a staged or tried change is not finished",
+            f"{name}: the active machine configuration is not known to be the saved one, because a change was staged or "
+            "tried; apply the configuration that it should have, or reboot the machine",
         )
     unrelated = [item.path for item in seen.pending if item.cls not in _RIDES_ALONG]
     if unrelated:

@@ -117,6 +117,7 @@ class ProposalDesk:
             roll_out_pods=asks_roll_out(observed.cilium),
             chart_version=(observed.cilium.version or None) if observed.cilium is not None else None,
             live_host=observed.cilium.service_host if observed.cilium is not None else None,
+            ignored_features=cluster.ignored_features,
         )
         commit, opened = self._revision(cluster.key.namespace, source)
         asked = (commit, locator, wanted, _origin(source))

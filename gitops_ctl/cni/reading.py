@@ -64,6 +64,7 @@ def cluster_of(tree: JsonObject) -> Cluster:
         handover=text_at(cni, "handover", default="disabled"),
         locator=values or None,
         contract=text_at(tree, "spec", "contract"),
+        ignored_features=_texts(list_at(cni, "ignoredFeatures")),
         denied=tuple(
             Denied(text_at(item, "component"), text_at(item, "versions"), text_at(item, "reason"))
             for item in objects_at(cni, "deniedVersions")
@@ -192,6 +193,7 @@ def _cilium(tree: JsonObject) -> CiliumSeen:
         version=text_at(tree, "version"),
         service_host=text_at(tree, "serviceHost"),
         service_port=text_at(tree, "servicePort"),
+        dependent_features=_texts(list_at(tree, "dependentFeatures")),
     )
 
 

@@ -33,6 +33,11 @@ VERIFY_S: Final = 30 * MINUTE_S
 WORKER_S: Final = 10 * MINUTE_S
 """How long a request may stay without an answer, and how often a long wait asks whether somebody is there (section 2.1)."""
 
+OPERATION_S: Final = 72 * 3600.0
+MACHINE_S: Final = 30 * MINUTE_S
+"""Added to `OPERATION_S` for each machine."""
+
+OPERATION_CLOCK: Final = "operation"
 WORKER_CLOCK: Final = "worker"
 REQUEST_CLOCK: Final = "request"
 _NOTHING: Final = Said("", "")
@@ -171,8 +176,8 @@ def clock_of(name: str, seconds: float, *, now: datetime) -> Clock:
 
 
 def wound(state: State, limits: Iterable[Limit], *, now: datetime) -> tuple[Clock, ...]:
-    """The clocks of these limits: running ones keep their times, others begin; the worker's stays as it is."""
-    kept = [clock for clock in state.clocks if clock.name == WORKER_CLOCK]
+    """The clocks of these limits: running ones keep their times, others begin; the worker's and the operation's stay."""
+    kept = [clock for clock in state.clocks if clock.name in (WORKER_CLOCK, OPERATION_CLOCK)]
     running = {clock.name: clock for clock in state.clocks}
     by_name = {limit.name: limit for limit in limits}
     for name, limit in by_name.items():

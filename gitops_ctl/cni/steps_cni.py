@@ -3,7 +3,7 @@
 from gitops_ctl.cni import messages
 from gitops_ctl.cni.mode import is_asked, proxy_missing, serves
 from gitops_ctl.cni.model import Mode, Observed, Said
-from gitops_ctl.cni.preflight import is_done_already, refusals
+from gitops_ctl.cni.preflight import check_features, is_done_already, refusals
 from gitops_ctl.cni.steps import (
     AWAIT_S,
     VERIFY_S,
@@ -42,6 +42,8 @@ def await_cni(view: View, seen: Observed) -> Outcome:
     """Until the live value is the target's; whoever changed it, and whatever became of the pull request."""
     if is_asked(seen.cilium, view.target):
         return passed()
+    if view.target is Mode.ENABLED and (blocked := check_features(view.cluster, seen)) is not None:
+        return pauses(blocked.reason, blocked.message)  # turned on since the preflight
     message = messages.awaiting(seen, target=view.target, place=view.place)
     touched = "no node was touched" if view.target is Mode.REPLACED else "both sides run"
     if view.target is Mode.ENABLED and (missing := proxy_missing(seen.proxy)):

@@ -114,8 +114,10 @@ def _standing(view: View, request: Request) -> Outcome | None:
     """What a request that stands is waiting for; None once a look that began after its receipt is there."""
     if request.id not in view.operation.receipts:
         message = f"the cluster worker has {request.action}"
-        limits = () if view.is_claimed(request) else (worker_limit(f"{request.id} is not claimed"),)
-        return replace(waits(message, *limits), asks=(request,))
+        limit = worker_limit(f"{request.id} is not claimed")
+        if view.is_claimed(request):
+            limit = worker_limit(f"{request.id} is claimed and has no receipt", name="receipt")
+        return replace(waits(message, limit), asks=(request,))
     look = view.state.request(Action.OBSERVE)
     if look is None or look.number < request.number:
         return Outcome(Verdict.WAIT, asks=(request,), look=True)

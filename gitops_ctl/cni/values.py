@@ -4,21 +4,24 @@ Pure and offline: it sees the files that it is given.  It never guesses between 
 the text is generated, it refuses and says which values a person should set.
 """
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.cni.features import describe_blocking, find_in_values
 from gitops_ctl.cni.values_argo import find_argo
 from gitops_ctl.cni.values_charts import find_kustomize, find_umbrellas, find_wrapped
 from gitops_ctl.cni.values_files import Origin, Repository
 from gitops_ctl.cni.values_flux import find_flux
 from gitops_ctl.cni.values_layers import file_layer
 from gitops_ctl.cni.values_places import Deployment, Layer, Locator, Place, Search, ValuesRefused
+from gitops_ctl.cni.values_sharing import find_consumers
 from gitops_ctl.cni.values_talos import find_talos
 from gitops_ctl.cni.values_traces import find_helmfile, find_plain, find_traces
 from gitops_ctl.cni.values_wanted import KEY, OLDEST_CHART, Layers, Wanted, chart_version, wanted_changes
-from gitops_ctl.core.jsonvalue import JsonScalar, object_at
-from gitops_ctl.documents.splice import Edit, SpliceRefused, splice_with_notes
+from gitops_ctl.core.conditions import listed
+from gitops_ctl.core.jsonvalue import JsonScalar, JsonValue, object_at
+from gitops_ctl.documents.splice import Edit, SpliceRefused, means_the_same, splice_with_notes
 
 _TELLING: Final = frozenset(
     {KEY, "k8sServiceHost", "k8sServicePort", "rollOutCiliumPods", "ipam", "hubble", "routingMode", "l2announcements"}
@@ -100,6 +103,7 @@ class _Planner:
         deployment = self._choose()
         layers = Layers(self._repository, deployment)
         self._has_host = layers.has_host
+        features = self._check_features(deployment, layers)
         if deployment.refusal[0]:
             raise self._refused(*deployment.refusal, subject=deployment.file, extra=deployment.warnings)
         self._require_new_chart(deployment)
@@ -112,7 +116,15 @@ class _Planner:
             kept += said
         notes = self._require_possible(edits)
         notes += [layer.note for layer in (target, *changes) if layer.note]
-        warnings = [*deployment.warnings, *self._warnings(deployment, layers, target), *kept, *notes]
+        shared = [note for layer in changes for note in self._describe_sharing(layer)]
+        warnings = [
+            *shared,
+            *features,
+            *deployment.warnings,
+            *self._warnings(deployment, layers, target),
+            *kept,
+            *notes,
+        ]
         by_hand = f"{self._wanted.by_hand(has_host=self._has_host)}, in {target.what}"
         place = self._place(target)
         return ValuesPlan(target.shape, place, tuple(edits), why, by_hand, tuple(dict.fromkeys(warnings)))
@@ -187,6 +199,40 @@ class _Planner:
             message = f"the chart is {written}: before 1.14 it takes other words than true and false"
             by_hand = self._wanted.by_hand(old_chart=True, has_host=self._has_host)
             raise ValuesRefused("ChartTooOld", message, by_hand=by_hand, subject=deployment.file)
+
+    def _check_features(self, deployment: Deployment, layers: Layers) -> list[str]:
+        """Refuse to turn the replacement off under features that need it; return notes about those that do not stop it."""
+        if self._wanted.target != "enabled":
+            return []
+        version = chart_version(deployment.version, self._wanted.chart_version)
+        # Each patch may belong to another cluster, so none of them cancels the base or another patch.
+        lookups: list[Callable[[str], JsonValue]] = [layers.lookup, *(patch.get for patch in deployment.patched)]
+        features = dict.fromkeys(name for lookup in lookups for name in find_in_values(lookup, version=version))
+        is_off = means_the_same(layers.lookup(KEY) or False, False)
+        blocking = describe_blocking(features, ignored=self._wanted.ignored_features)
+        if blocking and not is_off:
+            hint = (
+                "turn them off in an earlier commit; to go on regardless, name each with --ignore-feature, "
+                "or during a switch in spec.cni.ignoredFeatures"
+            )
+            raise ValuesRefused("FeatureNeedsReplacement", blocking, by_hand=hint, subject=deployment.file)
+        notes = [f"{text}; it may turn on features that need the replacement" for _, text in layers.closed.values()]
+        return [describe_blocking(features, ignored=()), *notes] if features else notes
+
+    def _describe_sharing(self, layer: Layer) -> list[str]:
+        place = (layer.file, layer.document, layer.pointer)
+        users = [
+            one
+            for one in self._search.deployments or self._search.fallbacks
+            if any((other.file, other.document, other.pointer) == place for other in one.layers)
+        ]
+        consumers = find_consumers(self._repository, users)
+        if not consumers:
+            return []
+        return [
+            f"{layer.file} is shared, and this change reaches all of: {listed(consumers)}; "
+            "give the cluster values of its own unless all of them switch together"
+        ]
 
     def _target(self, deployment: Deployment, layers: Layers) -> tuple[Layer, str]:
         setters = layers.setters(KEY)

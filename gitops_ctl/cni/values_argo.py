@@ -15,7 +15,7 @@ from gitops_ctl.documents.splice import Inner
 def find_argo(repository: Repository, umbrellas: Mapping[str, Umbrella]) -> list[Deployment]:
     """Every Application that deploys Cilium's chart, and ApplicationSets, which are refused."""
     found = []
-    for document in repository.marked(deploying=bool(umbrellas)):
+    for document in repository.marked():
         if document.kind == "Application" and document.group == "argoproj.io":
             found += _applications(repository, document, umbrellas)
         elif document.kind == "ApplicationSet":

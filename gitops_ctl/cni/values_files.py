@@ -12,12 +12,10 @@ from gitops_ctl.documents.splice import Found, Inner, OpenText, SpliceRefused
 YAML_SUFFIXES: Final = (".yaml", ".yml")
 LARGEST_BYTES: Final = 2**20
 _MARKS: Final = re.compile(
-    rb"cilium|kubeProxyReplacement|configMapGenerator|kube-proxy-replacement|inlineManifests|valuesFrom|patches",
+    rb"cilium|kubeProxyReplacement|configMapGenerator|kube-proxy-replacement|inlineManifests|patches|HelmRelease|argoproj",
     re.IGNORECASE,
 )
-_DEFINITIONS: Final = b"kind: CustomResourceDefinition"
-_SETS: Final = re.compile(rb"kubeProxyReplacement|kube-proxy-replacement")
-_DEPLOYS: Final = re.compile(rb"kind: *[\"']?(?:HelmRelease|Application|ApplicationSet)\b")
+"""A file with none of these words is not parsed. Words never exclude a file: its documents say what they are."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,14 +84,10 @@ class Repository:
             self._read[file] = self._documents(file)
         return self._read[file]
 
-    def marked(self, *, deploying: bool = False) -> Iterator[Document]:
-        """The documents of all YAML files that could have to do with Cilium.
-
-        Args:
-            deploying: also of those that deploy any chart, which may be one around Cilium's.
-        """
+    def marked(self) -> Iterator[Document]:
+        """The documents of all YAML files that could have to do with Cilium."""
         for file in self.paths:
-            if file.endswith(YAML_SUFFIXES) and _is_marked(self._files[file], deploying=deploying):
+            if file.endswith(YAML_SUFFIXES) and _MARKS.search(self._files[file]):
                 yield from self.documents(file)
 
     def naming(self, *words: str) -> Iterator[Document]:
@@ -139,13 +133,6 @@ class Repository:
             self.unreadable[file] = refused
             return ()
         return tuple(Document(file, place, tree) for place, tree in enumerate(trees) if isinstance(tree, dict))
-
-
-def _is_marked(data: bytes, *, deploying: bool) -> bool:
-    if _DEFINITIONS in data and not _SETS.search(data):
-        # Bundles of definitions are long, and name much that they do not deploy.
-        return False
-    return bool(_MARKS.search(data) or (deploying and _DEPLOYS.search(data)))
 
 
 def beside(file: str, path: str) -> str:

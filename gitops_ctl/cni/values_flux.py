@@ -15,14 +15,14 @@ from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.splice import Inner, SpliceRefused, documents_in
 
 KEYS = ("kubeProxyReplacement", "k8sServiceHost", "k8sServicePort", "rollOutCiliumPods")
+_VALUES = "/spec/values/"
 _SPLITTING = re.compile(rf"/spec(/values(/({'|'.join(KEYS)}))?)?")
 
 
 def find_flux(repository: Repository, umbrellas: Mapping[str, Umbrella]) -> list[Deployment]:
     """Every HelmRelease that deploys Cilium's chart, alone or inside another chart."""
     found = []
-    documents = repository.marked(deploying=bool(umbrellas))
-    releases = [document for document in documents if document.kind == "HelmRelease"]
+    releases = [document for document in repository.marked() if document.kind == "HelmRelease"]
     for document in releases:
         chart = _chart(repository, document, umbrellas)
         if chart is not None:
@@ -151,17 +151,35 @@ def _from_generator(repository: Repository, document: Document, generator: JsonO
 
 
 def _with_patches(repository: Repository, release: Deployment, releases: list[Document]) -> Deployment:
-    for file, value in _patches(repository, release):
-        if _splits(value):
+    patches = list(_patches(repository, release))
+    patches += [
+        (other.file, other.tree)
+        for other in releases
+        if other.name == release.name and not {"chart", "chartRef"} & object_at(other.tree, "spec").keys()
+    ]
+    release = replace(release, patched=tuple(_read_patched_values(patch) for _, patch in patches))
+    for file, patch in patches:
+        if _splits(patch):
             sentence = f"the values are split between the patch in {file} and {release.file}"
             return replace(release, refusal=("PatchedRelease", sentence))
-    for other in releases:
-        spec = object_at(other.tree, "spec")
-        overlay = other.name == release.name and "chart" not in spec and "chartRef" not in spec
-        if overlay and any(key in object_at(spec, "values") for key in KEYS):
-            sentence = f"the values are split between the patch in {other.file} and {release.file}"
-            return replace(release, refusal=("PatchedRelease", sentence))
     return release
+
+
+def _read_patched_values(patch: JsonValue) -> JsonObject:
+    """Return the Helm values that a JSON patch or a merge patch sets, by dotted name."""
+    operations = patch if isinstance(patch, list) else [{"path": "", "value": patch}]
+    leaves = (
+        leaf for op in operations if isinstance(op, Mapping) for leaf in _flatten(text_at(op, "path"), op.get("value"))
+    )
+    return {path.removeprefix(_VALUES).replace("/", "."): value for path, value in leaves if path.startswith(_VALUES)}
+
+
+def _flatten(path: str, value: JsonValue) -> Iterator[tuple[str, JsonValue]]:
+    if isinstance(value, Mapping):
+        for key, member in value.items():
+            yield from _flatten(f"{path}/{key}", member)
+    else:
+        yield path, value
 
 
 def _patches(repository: Repository, release: Deployment) -> Iterator[tuple[str, JsonValue]]:

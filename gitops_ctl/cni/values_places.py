@@ -100,6 +100,7 @@ class Deployment:
         version: of the chart, as written; empty when it is not told.
         refusal: reason word and sentence when its values cannot be changed in one place.
         warnings: what a person should know.
+        patched: for each patch over it, the values that it sets by dotted name.
     """
 
     kind: str
@@ -111,6 +112,7 @@ class Deployment:
     version: str = ""
     refusal: tuple[str, str] = ("", "")
     warnings: tuple[str, ...] = ()
+    patched: tuple[JsonObject, ...] = ()
 
     @property
     def title(self) -> str:

@@ -19,6 +19,7 @@ _KEY: Final = "kubeProxyReplacement"
 FLAG: Final = re.compile(r"\bkubeProxyReplacement=(\w+)")
 """Of `helm` and `cilium`, on the line of `--set` or as an argument of its own."""
 
+_PASSIVE_KINDS: Final = frozenset({"CustomResourceDefinition", "Namespace", "NetworkPolicy", "GatewayClass", "Gateway"})
 _GENERATED: Final = re.compile(
     r"^[^\S\n]*#.*?(?:generated|rendered) (?:by|with|from) ([\w./@-]+)", re.IGNORECASE | re.MULTILINE
 )
@@ -53,9 +54,18 @@ def find_talos(repository: Repository) -> tuple[list[Deployment], list[Trace]]:
         for place, tree in _configurations(document):
             traces += _proxy(document, tree)
             for name, at, text in _manifests(place, tree):
-                if "cilium" in text.lower():
+                if "cilium" in text.lower() and _may_install(text):
                     deployments.append(_manifest(name, at, text))
     return deployments, traces
+
+
+def _may_install(text: str) -> bool:
+    """Return False for a manifest that only mentions Cilium, such as a network policy or an address pool."""
+    trees = [tree for tree in _read(text) if isinstance(tree, dict)]
+    return not trees or any(
+        not text_at(tree, "apiVersion").startswith("cilium.io/") and text_at(tree, "kind") not in _PASSIVE_KINDS
+        for tree in trees
+    )
 
 
 def _configurations(document: Document) -> Iterator[tuple[_Text, JsonObject]]:

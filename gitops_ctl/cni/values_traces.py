@@ -68,7 +68,8 @@ def find_traces(repository: Repository) -> list[Trace]:
         data = repository.data(file)
         if f"/charts/{CHART}/templates/" in f"/{file}":
             continue  # A copy of the chart itself.
-        if _KEY.encode() in data or (_is_generated(file) and _deploys(data)):
+        is_opaque = _is_generated(file) or file in repository.unreadable
+        if _KEY.encode() in data or (is_opaque and _deploys(data)):
             traces += _texts(repository, file)
     return traces
 

@@ -14,6 +14,7 @@ from gitops_ctl.documents.splicevalues import token
 
 KEY: Final = "kubeProxyReplacement"
 HOST: Final = "k8sServiceHost"
+HOST_REF: Final = "k8sServiceHostRef"
 PORT: Final = "k8sServicePort"
 ROLL_OUT: Final = "rollOutCiliumPods"
 OLDEST_CHART: Final = (1, 14)
@@ -30,6 +31,7 @@ class Wanted:
         roll_out_pods: whether agents would not restart by themselves: the live pod template has no checksum.
         chart_version: live version, used where Git does not tell one.
         live_host: where the agents look for the API server; empty when they are told none, None when nobody looked.
+        ignored_features: features that need the replacement and do not stop the way back to kube-proxy.
     """
 
     target: Literal["enabled", "replaced"]
@@ -37,6 +39,7 @@ class Wanted:
     roll_out_pods: bool = True
     chart_version: str | None = None
     live_host: str | None = None
+    ignored_features: tuple[str, ...] = ()
 
     @property
     def sets_host(self) -> bool:
@@ -104,11 +107,20 @@ class Layers:
         """Who sets a key, the one that wins first."""
         return [Setting(self._layers[place], value) for place, value in self._set.get(key, ())]
 
+    def lookup(self, name: str) -> JsonValue:
+        """Return the effective value of a dotted name in the layers that can be read, or None if none sets it."""
+        found = (self._value(layer, name) for place, layer in enumerate(self._layers) if place not in self.closed)
+        return next((value for value in found if not isinstance(value, Absent)), None)
+
+    @property
+    def has_host_ref(self) -> bool:
+        """Whether the address comes from a ConfigMap; the chart then refuses `k8sServiceHost` (templates/validate.yaml)."""
+        return all(self.lookup(f"{HOST_REF}.{member}") for member in ("name", "key"))
+
     @property
     def has_host(self) -> bool:
-        """Whether the layer that wins names an address of the API server."""
-        hosts = self.setters(HOST)
-        return bool(hosts) and hosts[0].value not in (None, "")
+        """Whether the values name an address of the API server."""
+        return self.lookup(HOST) not in (None, "") or self.has_host_ref
 
     def hidden_below(self, layer: Layer) -> list[str]:
         """Sentences about layers that cannot be read, and whose values `layer` would override."""
@@ -158,7 +170,7 @@ class Layers:
         if layer.form == "list" and key:
             place = self._item(layer, key)
             return ABSENT if place is None else self._at(layer, (str(place), "value"))
-        return self._at(layer, (key,) if key else ())
+        return self._at(layer, tuple(key.split(".")) if key else ())
 
     def _at(self, layer: Layer, steps: tuple[str, ...]) -> Found:
         pointer, inner = _address(layer, steps)
@@ -231,8 +243,11 @@ def wanted_changes(
 
 def _about_host(layers: Layers, wanted: Wanted, changes: Mapping[Layer, Mapping[str, JsonScalar]]) -> list[str]:
     """What a person must check where the files do not show the host."""
-    if wanted.target != "replaced" or layers.has_host:
+    if wanted.target != "replaced":
         return []
+    if layers.has_host:
+        has_port = layers.lookup(PORT) or layers.lookup(HOST) == "auto" or wanted.live_host
+        return [] if has_port else [f"{layers.title} names a host and no {PORT}: set the port of that address"]
     if wanted.live_host:
         return [f"the live {HOST} {wanted.live_host} is kept; {layers.title} does not show it: see that it is set"]
     written = [layer for layer, values in changes.items() if HOST in values and wanted.live_host is None]
@@ -244,6 +259,9 @@ def _keeps_host(layers: Layers, key: str, kept: list[str]) -> bool:
     """An address that works stays, and its port with it; what is substituted later is said of either."""
     if not layers.has_host:
         return False
+    if key == HOST and layers.has_host_ref:
+        kept.append(f"{HOST_REF} is kept: the address comes from ConfigMap {layers.lookup(f'{HOST_REF}.name')}")
+        return True
     found = layers.setters(key)
     value = found[0].value if found else ABSENT
     is_substituted = isinstance(value, str) and "${" in value

@@ -119,9 +119,10 @@ def cluster_ready(cluster: Cluster, *, problem: Problem | None, running: Operati
     if drift is not None:
         return Condition("Ready", "False", drift.reason, drift.message)
     if running is not None:
-        return Condition(
-            "Ready", "True", "SwitchRunning", f"TalosOperation {running.key.name} switches to {running.target}"
-        )
+        message = f"TalosOperation {running.key.name} switches to {running.target}"
+        if running.state.phase is Phase.PAUSED:
+            message += f"; it is paused ({running.state.said.reason}) and holds the lock until resume or breakLock"
+        return Condition("Ready", "True", "SwitchRunning", message)
     return Condition("Ready", "True", "Observed")
 
 

@@ -240,6 +240,15 @@ spec:
                       type: object
                     maxItems: 64
                     type: array
+                  ignoredFeatures:
+                    description: Helm values of Cilium features, such as `bpf.masquerade`, that need the replacement and do
+                      not stop the switch to `enabled`.
+                    items:
+                      maxLength: 128
+                      minLength: 1
+                      type: string
+                    maxItems: 32
+                    type: array
                   maxParallelWorkers:
                     default: 1
                     description: Workers that are changed at the same time; control planes go one at a time.

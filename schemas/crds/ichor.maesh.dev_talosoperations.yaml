@@ -463,6 +463,14 @@ spec:
                       servicePort:
                         maxLength: 256
                         type: string
+                      dependentFeatures:
+                        description: Helm values of the features that are turned on and need the kube-proxy replacement.
+                        items:
+                          maxLength: 253
+                          minLength: 1
+                          type: string
+                        maxItems: 20
+                        type: array
                     required:
                     - present
                     - mode

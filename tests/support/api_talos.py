@@ -68,6 +68,7 @@ def _full_cluster() -> dict[str, Any]:
         "values": values,
         "proxyImage": "registry.example.net/kube-proxy:v{version}",
         "deniedVersions": [{"component": "cilium", "versions": ">=1.19.0 <1.19.5", "reason": "nodes leave the net"}],
+        "ignoredFeatures": ["bpf.masquerade"],
         "maxParallelWorkers": 2,
         "consentCleanup": False,
         "operation": {"resume": 1, "cancel": False, "breakLock": False},

@@ -91,6 +91,7 @@ class Live:
     agents_ready: bool = True
     operator_ready: bool = True
     overrides: list[Tree] = field(default_factory=list)
+    features: list[str] = field(default_factory=list)
     service_host: str = ""
     service_port: str = ""
     cilium_version: str = "1.18.3"
@@ -155,7 +156,7 @@ class Live:
             "templateWrittenAt": self.template_written,
         }
         found |= {name: to_rfc3339(moment) for name, moment in moments.items() if moment is not None}
-        place = {"serviceHost": self.service_host, "servicePort": self.service_port}
+        place = {"serviceHost": self.service_host, "servicePort": self.service_port, "dependentFeatures": self.features}
         texts = {"value": self.value, "checksum": self.checksum, **place}
         return found | {name: text for name, text in texts.items() if text}
 

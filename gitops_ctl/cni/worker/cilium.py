@@ -12,6 +12,8 @@ from typing import Final
 
 from gitops_ctl.api.talos_fields import LiveMode
 from gitops_ctl.api.talos_observed import CiliumObservation, NodeOverride
+from gitops_ctl.cni.features import find_in_config
+from gitops_ctl.cni.versions import version_of
 from gitops_ctl.cni.worker.rollout import (
     NAMES,
     is_of_template,
@@ -30,6 +32,7 @@ CHECKSUM: Final = "cilium.io/cilium-configmap-checksum"
 AGENT: Final = "cilium-agent"
 SHORT: Final = 253
 
+_HOST: Final = "KUBERNETES_SERVICE_HOST"
 _TEMPLATE: Final = ("f:spec", "f:template")
 
 _MODES: Final[Mapping[str, LiveMode]] = {
@@ -49,6 +52,7 @@ class CiliumObjects:
         pods: of the agents.
         node_configs: the CiliumNodeConfigs of all namespaces.
         nodes: the Nodes of the machines, by name.
+        host_config: the ConfigMap that `k8sServiceHostRef` names.
     """
 
     config: JsonObject | None
@@ -57,6 +61,7 @@ class CiliumObjects:
     pods: Sequence[JsonObject] = ()
     node_configs: Sequence[JsonObject] = ()
     nodes: Mapping[str, JsonObject] = field(default_factory=dict)
+    host_config: JsonObject | None = None
 
 
 def mode_of(value: str) -> LiveMode:
@@ -73,6 +78,7 @@ def see_cilium(objects: CiliumObjects) -> CiliumObservation:
     """The member `cilium` of an observation."""
     config, daemonset = objects.config, objects.daemonset
     container = _container(daemonset or EMPTY)
+    version = _version(text_at(container, "image"))
     return CiliumObservation(
         present=config is not None,
         value=_value(config),
@@ -86,10 +92,25 @@ def see_cilium(objects: CiliumObjects) -> CiliumObservation:
         oldest_agent_start=_moment(_oldest_start(objects)),
         lagging=_lagging(objects),
         overrides=tuple(_overrides(objects))[:NAMES],
-        version=_version(text_at(container, "image")),
-        service_host=_optional(_variable(container, "KUBERNETES_SERVICE_HOST")),
-        service_port=_optional(_variable(container, "KUBERNETES_SERVICE_PORT")),
+        version=version,
+        service_host=_optional(_service_host(objects)),
+        service_port=_optional(text_at(_variable(container, "KUBERNETES_SERVICE_PORT"), "value")),
+        dependent_features=find_in_config(object_at(config or EMPTY, "data"), version=version_of(version)),
     )
+
+
+def find_host_reference(daemonset: JsonObject | None) -> JsonObject:
+    """Return the ConfigMap name and key from which the agents read the API server's address; empty if they use none."""
+    return object_at(_variable(_container(daemonset or EMPTY), _HOST), "valueFrom", "configMapKeyRef")
+
+
+def _service_host(objects: CiliumObjects) -> str:
+    variable = _variable(_container(objects.daemonset or EMPTY), _HOST)
+    if "valueFrom" not in variable:
+        return text_at(variable, "value")
+    # An address that cannot be read is still set, so no other one may be proposed beside it.
+    key = text_at(find_host_reference(objects.daemonset), "key")
+    return text_at(objects.host_config or EMPTY, "data", key) or "(set by valueFrom)"
 
 
 def _value(config: JsonObject | None) -> str | None:
@@ -172,8 +193,9 @@ def _container(daemonset: JsonObject) -> JsonObject:
     return next((item for item in containers if text_at(item, "name") == AGENT), EMPTY)
 
 
-def _variable(container: JsonObject, name: str) -> str:
-    return next((text_at(item, "value") for item in objects_at(container, "env") if text_at(item, "name") == name), "")
+def _variable(container: JsonObject, name: str) -> JsonObject:
+    """The last entry of a name wins."""
+    return next((item for item in reversed(objects_at(container, "env")) if text_at(item, "name") == name), EMPTY)
 
 
 def _version(image: str) -> str:

@@ -11,6 +11,7 @@ from typing import Protocol
 from gitops_ctl.cni.mode import serves
 from gitops_ctl.cni.model import Action, Mode, Operation, Request, Result
 from gitops_ctl.cni.reading import observed_of
+from gitops_ctl.cni.steps import VERIFY_S
 from gitops_ctl.cni.worker.applying import MachineAway, Sent, apply_mode, read_back
 from gitops_ctl.cni.worker.cilium import see_cilium
 from gitops_ctl.cni.worker.desk import CLAIM_S, Desk, Outcome, Unfit, Withdrawn, read_cluster, refused, require_lock
@@ -36,6 +37,7 @@ class Waits:
         foreign_s: how much later the apply of another worker may begin: its claim may be fresh, and it asks who the machine is.
         gone_s: how long pods may take to end after the removal.
         away_s: how long a machine may be away when it is to be switched: as long as one that is looked at.
+        render_s: how long a restore waits for a control plane to render kube-proxy and for the target to answer.
         retry_s: between two looks for manifests that are not rendered yet, or at a machine that is away.
         poll_s: between two looks for pods that end.
     """
@@ -44,6 +46,7 @@ class Waits:
     foreign_s: float = CLAIM_S + 30.0
     gone_s: float = 120.0
     away_s: float = 120.0
+    render_s: float = VERIFY_S
     retry_s: float = 10.0
     poll_s: float = 1.0
 
@@ -212,14 +215,18 @@ class Effects:
         return found.left, found.objects
 
     async def _restore(self, request: Request) -> Outcome:
+        end_s = self._own.clock.boot_s() + self._waits.render_s
         while True:
+            cause: GitopsError = Unfit("NotRendered", "no control plane renders kube-proxy")
             try:
                 client = await self._scene.target.client()
                 rendered, present = await self._rendered(), await read_kube_proxy(client)
-            except GitopsError:
-                rendered, present = {}, None
+            except GitopsError as error:
+                rendered, present, cause = {}, None, error
             if rendered and present is not None:
                 return await self._restore_missing(request, client, present, rendered)
+            if self._own.clock.boot_s() >= end_s:
+                return refused(cause)
             await self._own.clock.sleep(self._waits.retry_s)
             try:
                 await self._require_allowed(request, await self._desk.standing(request.id))

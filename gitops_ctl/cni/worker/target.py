@@ -8,13 +8,13 @@ import asyncio
 import ssl
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AsyncExitStack, aclosing
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 import structlog
 
 from gitops_ctl.api.talos_fields import Problem
-from gitops_ctl.cni.worker.cilium import CiliumObjects
+from gitops_ctl.cni.worker.cilium import CiliumObjects, find_host_reference
 from gitops_ctl.cni.worker.kubeproxy import KubeProxy, read_kube_proxy
 from gitops_ctl.cni.worker.machine import problem_of
 from gitops_ctl.core.clock import Clock
@@ -76,6 +76,8 @@ async def look_at_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetL
         node_configs=await _node_configs(client),
         nodes=known,
     )
+    if name := text_at(find_host_reference(cilium.daemonset), "name"):
+        cilium = replace(cilium, host_config=await client.find(f"{SYSTEM}/configmaps/{name}"))
     proxy = await read_kube_proxy(client)
     version = text_at(await client.get("/version"), "gitVersion")
     mirrors = (await client.list_all(f"{SYSTEM}/pods", label_selector=MIRRORS)).items
@@ -170,5 +172,5 @@ class Target:
                         if event.type != "BOOKMARK":
                             self._changed()
             except GitopsError as error:
-                log.info("watch of the target cluster failed", path=path, code=error.code.name)
+                log.warning("watch of the target cluster failed", path=path, code=error.code.name, error=error.message)
             await self._clock.sleep(_RETRY_S)

@@ -205,3 +205,23 @@ def test_both_commands_need_no_cluster_and_open_no_socket(root, monkeypatch):
     with monkeypatch.context() as offline:
         offline.setattr("socket.socket.__init__", lambda *_, **__: pytest.fail("a socket is opened"))
         assert (run(["cni", "values", "."]), run(["cni", "kube-proxy", "replaced"])) == (2, 2)
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["a: 1\r\nkubeProxyReplacement: false\r\n", "\ufeffa: 1 # no\u00a0break\nkubeProxyReplacement: false"],
+    ids=["CRLF", "byte order mark and no-break space"],
+)
+def test_the_printed_difference_applies(root, capsys, text):
+    (root / "values.yaml").write_bytes(text.encode())
+    assert run(["cni", "values", "values.yaml"]) == 2
+    subprocess.run(["git", "apply", "-"], input=capsys.readouterr().out.encode(), check=True)
+    assert run(["cni", "values", "values.yaml"]) == 0
+
+
+def test_values_goes_back_under_a_dependent_feature_only_by_flag(root, capsys):
+    (root / "flux" / "cilium.yaml").write_text(RELEASE.replace("false", "true") + "    bpf: {masquerade: true}\n")
+    assert run(["cni", "values", ".", "--target", "enabled"]) == 1
+    assert "FeatureNeedsReplacement" in capsys.readouterr().err
+    assert run(["cni", "values", ".", "--target", "enabled", "--ignore-feature", "bpf.masquerade"]) == 2
+    assert "bpf.masquerade" in capsys.readouterr().out

@@ -151,3 +151,32 @@ def test_the_question_whether_somebody_is_there_does_not_change_what_a_wait_says
     assert bench.condition("AwaitingCNIChange") == before
     bench.run()
     assert bench.condition("AwaitingCNIChange") == before
+
+
+def test_conditions_that_alternate_end_with_the_deadline_of_the_operation() -> None:
+    bench = waiting("enabled")
+    for _ in range(4):
+        assert bench.phase == "AwaitingCNIChange"
+        bench.later(hours=20)
+        bench.live.proxy, bench.live.proxy_pods = False, 0  # restored each time, and the 24 hours begin again
+        bench.run()
+    assert bench.paused[0] == "OperationTimeout"
+    bench.steer(resume=1)
+    bench.run()
+    assert bench.phase == "AwaitingCNIChange"
+
+
+def test_a_removal_that_is_claimed_and_never_settled_pauses_although_the_worker_answers() -> None:
+    bench = make_bench("replaced")
+    bench.live.change_cni("true")
+    for _ in range(60):
+        bench.rest()
+        if removals := [one for one in bench.status["requests"] if one["action"] == "remove-kube-proxy"]:
+            break
+        bench.later(seconds=10)
+        bench.work()
+    bench.status["claims"].append({"id": removals[0]["id"], "worker": "w", "at": "2026-03-01T08:00:00Z"})
+    bench.rest()
+    bench.later(minutes=11)
+    bench.rest()
+    assert bench.paused[0] == "WorkerUnavailable"

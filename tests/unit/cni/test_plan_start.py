@@ -282,6 +282,7 @@ def test_the_lock_of_a_deleted_operation_is_freed_by_a_person_only() -> None:
     bench.operations.clear()
     bench.rest()
     assert bench.lock is not None
+    assert plan(bench.world()).problem.reason == "LockOrphaned"
     bench.steer(break_lock=True)
     bench.rest()
     assert bench.lock is None

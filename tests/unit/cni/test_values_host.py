@@ -56,3 +56,11 @@ def test_a_person_is_not_told_to_set_a_host_that_is_kept(host: bytes, live: str 
         refused({"release.yaml": text.replace(b"false", b"&off false")}, wanted).by_hand,
     ]
     assert all("kubeProxyReplacement" in one and "k8sService" not in one for one in told)
+
+
+@pytest.mark.parametrize(("reference", "is_kept"), [("{name: api, key: host}", True), ("{name: api, key: ~}", False)])
+def test_no_host_is_added_beside_a_complete_reference_to_a_config_map(reference: str, is_kept: bool) -> None:
+    plan = planned({"values.yaml": f"kubeProxyReplacement: false\nk8sServiceHostRef: {reference}\n".encode()})
+    added = {edit.pointer for _, edit in plan.edits} & {"/k8sServiceHost", "/k8sServicePort"}
+    assert len(added) == (0 if is_kept else 2)
+    assert any("no k8sServicePort" in one for one in plan.warnings) is is_kept

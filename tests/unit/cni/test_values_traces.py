@@ -153,3 +153,60 @@ def test_a_bundle_of_definitions_is_not_read_for_its_words():
     plan = planned({"crds.yaml": bundle, "values.yaml": b"kubeProxyReplacement: false\n"})
     assert plan.place.file == "values.yaml"
     assert not any("crds.yaml" in warning for warning in plan.warnings)
+
+
+@pytest.mark.parametrize(
+    "deployer",
+    [
+        """
+        apiVersion: argoproj.io/v1alpha1
+        kind: Application
+        metadata: {name: net}
+        spec:
+          source:
+            chart: cilium
+            helm:
+              valuesObject:
+                debug: {}
+          ignoreDifferences: [{kind: CustomResourceDefinition}]
+        """,
+        """
+        kind: HelmRelease
+        metadata: {name: net}
+        spec:
+          chartRef: {kind: OCIRepository, name: net}
+        """,
+    ],
+    ids=["mentions definitions", "does not mention Cilium"],
+)
+def test_the_words_in_a_file_do_not_hide_a_deployment(deployer):
+    repository = files(f"""
+        === source.yaml
+        kind: OCIRepository
+        metadata: {{name: net}}
+        spec: {{url: "oci://charts.example.net/cilium"}}
+        === first-boot.yaml
+        kubeProxyReplacement: false
+        === net.yaml{deployer}""")
+    assert planned(repository).place.file == "net.yaml"
+
+
+def test_an_inline_manifest_that_only_uses_cilium_is_no_candidate():
+    repository = files("""
+        === values.yaml
+        kubeProxyReplacement: false
+        === patch.yaml
+        cluster:
+          inlineManifests:
+            - name: pool
+              contents: |
+                apiVersion: cilium.io/v2
+                kind: CiliumLoadBalancerIPPool
+        """)
+    assert planned(repository).place.file == "values.yaml"
+
+
+def test_a_deployment_that_cannot_be_parsed_is_named():
+    template = b"kind: Application\n{{- if .Values.on }}\nspec: {source: {chart: cilium}}\n{{- end }}\n"
+    plan = planned({"apps/net.yaml": template, "values.yaml": b"kubeProxyReplacement: false\n"})
+    assert any("apps/net.yaml" in warning for warning in plan.warnings)

@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from gitops_ctl.cni.worker.cilium import CiliumObjects, live_mode, mode_of, see_cilium
+from gitops_ctl.cni.worker.cilium import CiliumObjects, find_host_reference, live_mode, mode_of, see_cilium
 from gitops_ctl.cni.worker.selectors import selects
 
 WRITTEN, BEFORE, AFTER = "2026-01-01T10:00:00Z", "2026-01-01T09:59:59Z", "2026-01-01T10:00:01Z"
@@ -182,3 +182,23 @@ def test_values_of_another_type_or_an_endless_one_do_not_break_a_look() -> None:
     assert seen.mode == "mixed"
     assert seen.value is not None
     assert len(seen.value) <= 256
+
+
+@pytest.mark.parametrize(
+    ("stored", "host"), [({"data": {"host": "192.0.2.10"}}, "192.0.2.10"), (None, "(set by valueFrom)")]
+)
+def test_an_address_from_a_config_map_is_an_address(stored, host) -> None:
+    agents = daemonset()
+    source = {"configMapKeyRef": {"name": "api-address", "key": "host"}}
+    agents["spec"]["template"]["spec"]["containers"][0]["env"][0] = {
+        "name": "KUBERNETES_SERVICE_HOST",
+        "valueFrom": source,
+    }
+    assert find_host_reference(agents)["name"] == "api-address"
+    assert see_cilium(CiliumObjects(config(), agents, host_config=stored)).service_host == host
+
+
+def test_features_that_need_the_replacement_are_read_from_the_configuration() -> None:
+    stored = config()
+    stored["data"] |= {"enable-bpf-masquerade": "true", "enable-gateway-api": "false", "datapath-mode": "veth"}
+    assert see_cilium(CiliumObjects(stored, daemonset())).dependent_features == ("bpf.masquerade",)

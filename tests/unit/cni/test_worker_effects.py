@@ -435,6 +435,14 @@ class TestRestoration:
         assert len(rounds) >= 3
         assert rounds[1] - rounds[0] >= 10
 
+    async def test_it_gives_up_when_talos_never_renders_them(self, world: WorkerWorld) -> None:
+        world.operation(RESTORE, target="enabled")
+        for fake in world.machines.values():
+            fake.renders_late = True
+        receipt = await performed(world)
+        assert (receipt["result"], receipt["message"].partition(":")[0]) == ("Refused", "NotRendered")
+        assert world.claims() == []
+
     async def test_it_stops_waiting_when_the_request_is_withdrawn(self, world: WorkerWorld) -> None:
         world.operation(RESTORE, target="enabled")
         for fake in world.machines.values():
