@@ -7,7 +7,7 @@ the tree that is left still tells which object the document declares.
 
 import re
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final, cast
 
 import yaml
 from yaml._yaml import CParser
@@ -142,12 +142,12 @@ class _RedefiningComposer(Composer, BoundedComposer):
         Composer.__init__(self)
 
     def compose_node(self, parent: yaml.Node | None, index: int) -> yaml.Node | None:
-        event = self.peek_event()
+        event: Any = self.peek_event()  # a node event, with a mark of the C parser
         if not isinstance(event, yaml.AliasEvent):
             self.anchors.pop(event.anchor, None)
         elif event.anchor not in self.anchors:
             # The base class would quote the name, which may be a password that lacks its quotes.
-            raise ComposerError(problem="found undefined alias", problem_mark=event.start_mark)
+            raise ComposerError(problem="found undefined alias", problem_mark=cast("yaml.Mark", event.start_mark))
         return super().compose_node(parent, index)
 
 
