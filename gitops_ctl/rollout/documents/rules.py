@@ -25,6 +25,7 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import device_of
 from gitops_ctl.fleet.identity import canonical_identity
 from gitops_ctl.fleet.projection import identity_labels, label_conflicts
+from gitops_ctl.fleet.releases import find_release_problem
 from gitops_ctl.fleet.revision import secrets_of
 from gitops_ctl.fleet.strict import Malformed
 
@@ -66,6 +67,8 @@ def unsupported(plan: JsonObject) -> Iterator[Flaw]:
     if text_at(plan, "workloads", "policy") == "Drain":
         message = "a campaign that drains workloads is not run: the plan is stored, and never planned"
         yield Flaw(ErrorCode.WORKLOAD_POLICY_UNSUPPORTED, message, f"{_PLAN}/workloads/policy")
+    if why := find_release_problem(text_at(plan, "targetVersion")):
+        yield Flaw(ErrorCode.RULE, why, f"{_PLAN}/targetVersion", "choose a supported release")
     if text_at(plan, "strategy") == "NoReboot":
         message = "strategy NoReboot is never planned: an IOS-XE switch reboots when it is activated"
         yield Flaw(ErrorCode.RULE, message, f"{_PLAN}/strategy", "write PrepareOnly or Reload")

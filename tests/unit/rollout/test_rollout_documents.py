@@ -199,8 +199,9 @@ def _about_chassis(found: Iterable[Document]) -> list[Any]:
     return [problem for problem in judge_set(tuple(found)) if "physical identity" in problem.message]
 
 
-def test_a_strategy_that_is_never_planned_is_an_error():
-    assert [item[1] for item in said(plan(strategy="NoReboot"))] == ["/spec/plan/strategy"]
+@pytest.mark.parametrize(("member", "value"), [("strategy", "NoReboot"), ("targetVersion", "17.06.05")])
+def test_what_the_planner_or_a_worker_always_refuses_is_an_error(member, value):
+    assert [item[1] for item in said(plan(**{member: value}))] == [f"/spec/plan/{member}"]
 
 
 def test_two_sources_that_the_planner_cannot_choose_between_are_a_warning():
