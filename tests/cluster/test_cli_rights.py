@@ -87,6 +87,23 @@ async def test_one_run_lets_in_a_new_namespace_with_its_objects_and_nothing_besi
     assert not admin.may("delete", "namespaces", name="kube-system")
 
 
+async def test_an_object_that_went_with_its_namespace_and_its_role_is_pruned(world, admin):
+    gone = f"{world.namespace}-gone"
+    await world.admin.create("/api/v1/namespaces", yaml.safe_load(document("Namespace", gone)))
+    commit = await push_held(world, {"site/secret.yaml": document("Secret", "snmp", gone)})
+    await admin.grant()
+    await world.until_applied(commit)
+    await world.admin.delete(f"/api/v1/namespaces/{gone}")
+
+    async def is_gone():
+        return await world.admin.find(f"/api/v1/namespaces/{gone}") is None
+
+    await until(is_gone, what="the namespace is deleted", timeout_s=90)
+    await world.until_applied(world.push(delete=["site/secret.yaml"]))
+    await world.until_reason("Succeeded", sync="site")
+    assert (await world.sync_status())["inventory"]["entries"] == 1
+
+
 async def test_a_namespace_that_nobody_declares_is_named_and_not_created(world, admin):
     await push_held(world, {"site/secret.yaml": document("Secret", "snmp", "misspelt")})
     done = await admin.grant()
