@@ -7657,6 +7657,14 @@ spec:
               validatedVersion:
                 maxLength: 128
                 type: string
+              stackMembers:
+                description: Chassis serial numbers of a stack before the upgrade. All must be back before the commit. Empty
+                  for one chassis.
+                items:
+                  maxLength: 128
+                  type: string
+                maxItems: 32
+                type: array
               individualSupervisorInstall:
                 type: boolean
               primarySupervisorInstallRequested:
