@@ -141,7 +141,7 @@ async def test_an_error_in_a_document_holds_its_object_and_the_prune(world: Prod
     assert (found["base"]["action"], found["base"]["reason"]) == ("held", "DocumentInvalid")
     assert (found["base"]["file"], found["base"]["line"]) == ("site/base.yaml", 7)
     assert found["old"]["action"] == "kept"
-    assert done.json["prune"]["blocked"].endswith("(site/base.yaml)")
+    assert done.json["prune"]["blocked"] == "nothing is pruned while a document of the unit has an error"
 
 
 async def test_fields_of_others_and_immutable_fields_are_held(world: Product, diff: Diff) -> None:
