@@ -303,6 +303,7 @@ def _worker_facts() -> dict[str, Any]:
         "inventoryState": "Installed",
         "runningVersion": "17.18.02",
         "previousVersion": "17.18.02",
+        "stackMembers": ["FOC2416U0MV", "FOC2416U0MW"],
         "validatedVersion": "17.18.03.0.5496",
         "failureReason": "InstallFailed",
         "message": "prepared",
