@@ -42,6 +42,7 @@ nav:
       - howto/review-device-changes.md
       - howto/import-a-device.md
       - howto/image.md
+      - howto/rights.md
       - howto/refused-commit.md
       - howto/merge-at-a-forge.md
       - howto/allow-a-prune.md
@@ -69,6 +70,7 @@ nav:
       - explanation/trust.md
       - explanation/signatures.md
       - explanation/sync.md
+      - explanation/apply.md
       - explanation/device-configuration.md
       - explanation/device-ownership.md
       - explanation/device-transactions.md
@@ -81,6 +83,8 @@ nav:
       - performance.md
   - Reference:
       - Kinds: reference/kinds.md
+      - Supported systems: reference/supported-systems.md
+      - Manifests: reference/documents.md
       - Documents of trust: reference/trust.md
       - Network as Code: reference/network-as-code.md
       - Mapping tables: reference/mapping-tables.md
