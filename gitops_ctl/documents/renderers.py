@@ -30,7 +30,10 @@ RENDER_FIRST: Final = "render it before the commit into another folder, and list
 
 _SUFFIXES: Final = tuple(RENDERER_FILES)
 _LISTING_FIELDS: Final = frozenset({"apiVersion", "kind", "metadata", "resources", "bases"})
-_NEVER_PATHS: Final = frozenset({"apiVersion", "kind", "metadata", "name", "namespace", "labels", "commonLabels"})
+_NEVER_PATHS: Final = frozenset(
+    {"apiVersion", "kind", "metadata", "name", "namespace", "namePrefix", "nameSuffix", "releaseName"}
+    | {"labels", "commonLabels", "annotations", "commonAnnotations", "images", "literals", "valuesInline"}
+)
 _LARGEST_FILE: Final = 2**20
 
 

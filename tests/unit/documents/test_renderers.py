@@ -121,3 +121,17 @@ def test_a_sync_holds_hooks_and_templates_of_other_tools(text, is_held):
 def test_a_placeholder_that_happens_to_be_yaml_is_called_a_template():
     loaded = load_text("apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {{ .Release.Name }}\n")
     assert codes(loaded.problems) == [ErrorCode.NOT_RESOLVED]
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "images: [{name: web, newName: site, newTag: site}]",
+        "commonAnnotations: {folder: site}",
+        "nameSuffix: site",
+        "configMapGenerator: [{name: env, literals: [ENV=site], options: {annotations: {folder: site}}}]",
+        "helmCharts: [{name: web, releaseName: site, valuesInline: {env: site}}]",
+    ],
+)
+def test_a_value_of_a_kustomization_that_equals_a_folder_name_claims_nothing(read, text):
+    assert read({"kustomization.yaml": f"resources: [site-2]\n{text}\n"}, path="site") == ["a", "b"]
