@@ -67,12 +67,18 @@ def check_references(nodes: Iterable[Node], *, declared: frozenset[ObjectId]) ->
     """
     listed_nodes = list(nodes)
     managed: set[tuple[GroupKind, str]] | None = None
+    bare: set[ObjectId] | None = None
     for node in listed_nodes:
         for reference in node.references:
             target = reference.target
             # A document without a namespace gets that of its Sync, which is not known here.
             if target in declared or ObjectId(target.group, target.kind, "", target.name) in declared:
                 continue
+            if not target.namespace:
+                # The document of a cluster-scoped object may name a namespace, which the Sync drops.
+                bare = bare or {ObjectId(one.group, one.kind, "", one.name) for one in declared}
+                if target in bare:
+                    continue
             if reference.strict:
                 message = f"{target} is not declared in Git"
                 yield node.id, Flaw(ErrorCode.REFERENCE, message, reference.pointer)

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_OWNER_ID, GROUP, VERSION
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID, GROUP, OWN_GROUPS, VERSION
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, object_at, objects_at, text_at
@@ -200,8 +200,12 @@ def owner_of(tree: JsonObject) -> Owner | None:
 
 
 def declared(found: DocumentSet, wanted: ObjectId, *, target: str) -> Document | None:
-    """The document of an object: it may leave out the namespace that the Sync gives it."""
+    """The document of an object: it may leave out the namespace that the Sync gives it, or name one that the Sync drops."""
     bare = ObjectId(wanted.group, wanted.kind, "", wanted.name)
+    # A document of our own kinds with a stray namespace is held, and authorises nothing.
+    if wanted == bare and bare not in found.by_id and wanted.group not in OWN_GROUPS:
+        named = (one for one in found.documents if one.id.name == wanted.name)
+        return next((one for one in named if one.id.group_kind == wanted.group_kind), None)
     return found.by_id.get(wanted) or (found.by_id.get(bare) if wanted.namespace == target else None)
 
 

@@ -157,6 +157,15 @@ def test_a_document_without_a_namespace_is_that_of_the_target_namespace() -> Non
     assert declared(named, NAME, target="") is named.documents[0]
 
 
+@pytest.mark.parametrize(
+    ("group", "kind", "is_found"),
+    [("storage.k8s.io", "StorageClass", True), ("ichor.maesh.dev", "TalosCluster", False)],
+)
+def test_a_stray_namespace_hides_only_documents_of_our_own_kinds(group: str, kind: str, is_found: bool) -> None:
+    found = documents(f"apiVersion: {group}/v1\nkind: {kind}\nmetadata: {{name: a, namespace: lab}}\n")
+    assert declared(found, ObjectId(group, kind, "", "a"), target="") is (found.documents[0] if is_found else None)
+
+
 @pytest.mark.parametrize(("text", "kind"), [("gsrc/a", GIT_SOURCE), ("GitSource/a", GIT_SOURCE), ("gsync/a", SYNC)])
 def test_our_kinds_have_short_names(text: str, kind: object) -> None:
     named = parse_named(text, namespace="team")

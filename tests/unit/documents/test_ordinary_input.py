@@ -8,6 +8,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.check import Checker
 from gitops_ctl.documents.loader import load
+from gitops_ctl.documents.references import Node, Reference, check_references
 from gitops_ctl.documents.schema import SchemaCatalog
 from tests.support.documents import codes, config_map, document, load_text, syncs
 from tests.support.sync import state_of
@@ -92,3 +93,11 @@ def test_a_sync_drops_the_namespace_of_a_cluster_scoped_object():
 def test_one_cluster_scoped_object_under_two_namespaces_is_declared_twice():
     state = state_of(ROLE % "lab" + ROLE % "hall")
     assert (state.objects, [one.code for one in state.held]) == ({}, [ErrorCode.DUPLICATE_IDENTITY])
+
+
+@pytest.mark.parametrize(("name", "expected"), [("reader", []), ("writer", [ErrorCode.REFERENCE])])
+def test_a_cluster_scoped_object_with_a_namespace_can_be_depended_on(name, expected):
+    role = document(ROLE % "lab")
+    target = ObjectId(role.id.group, role.id.kind, "", name)
+    node = Node(ObjectId("", "ConfigMap", "lab", "a"), (Reference(target, "", orders=True, strict=True),))
+    assert [flaw.code for _, flaw in check_references([node], declared=frozenset({role.id}))] == expected
