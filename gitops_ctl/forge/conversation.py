@@ -26,7 +26,8 @@ def with_marker(text: str, marker: str) -> str:
 
 def escape_quick_actions(text: str) -> str:
     """Indent lines that start with a slash: GitLab runs them as commands, such as `/merge`, with the rights of our token."""
-    return re.sub(r"(?m)^/", " /", text)
+    # GitLab removes carriage returns before it looks for commands.
+    return re.sub(r"(?m)^\r*/", " /", text)
 
 
 def own_comment(comments: Iterable[Comment], *, own: str, marker: str) -> Comment | None:

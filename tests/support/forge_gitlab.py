@@ -248,6 +248,7 @@ class FakeGitlab:
 
     def _run_quick_actions(self, text: str) -> str:
         """A line that starts with a slash is a command, run with the token's rights (lib/gitlab/quick_actions/extractor.rb)."""
+        text = text.replace("\r", "")
         self.quick_actions += re.findall(r"(?m)^/\w+", text)
         return re.sub(r"(?m)^/\w+.*\n?", "", text).rstrip()
 

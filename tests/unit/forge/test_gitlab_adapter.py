@@ -213,7 +213,7 @@ async def test_a_push_between_two_reads_never_moves_an_approval_to_another_head(
 
 async def test_no_line_of_a_comment_is_run_as_a_quick_action(gitlab, adapter):
     pr = await adapter.create(HEAD, base="main", title="t", body="b")
-    await adapter.put_comment(pr, marker=MARK, text="/approve\nfile\n/merge")
+    await adapter.put_comment(pr, marker=MARK, text="/approve\nfile\n/merge\n\r/close")
     assert gitlab.quick_actions == []
 
 
