@@ -13,6 +13,8 @@ from gitops_ctl.source.model import Acceptance, Facts, Observed, Refusal
 from gitops_ctl.source.summarise import ACCEPTED
 from gitops_ctl.trust.chain import VERIFIER_VERSION, RangeRequest, RangeVerdict, Root
 
+_VERSIONS_WITHOUT_POLICY_PATH = ("1", "2", "3", "4", "5", "6")
+
 
 def observe(facts: Facts, *, commit: str, now: datetime) -> Facts:
     """The facts after a poll that found `commit`: when it is new, this moment is when it was first seen.
@@ -56,12 +58,19 @@ def range_request(source: GitSource, *, facts: Facts, tip: RemoteTip, url: str, 
         accepted_root=accepted.root if accepted else None,
         accepted_key_set_digest=accepted.key_set_digest if accepted else None,
         accepted_verifier_version=accepted.verifier_version if accepted else None,
-        accepted_policy_path=accepted.policy_path if accepted else None,
+        accepted_policy_path=_get_policy_path(accepted),
         used_pin=accepted.used_pin or None if accepted else None,
         accepted_tag=accepted.tag or None if accepted else None,
         reviews=stored,
         stored_reviews=frozenset(stored),
     )
+
+
+def _get_policy_path(accepted: Acceptance | None) -> str | None:
+    """Return the policy path of the record; None if its verifier stored none, so that an upgrade is no change of path."""
+    if accepted is None or accepted.verifier_version in _VERSIONS_WITHOUT_POLICY_PATH:
+        return None
+    return accepted.policy_path
 
 
 def judged_facts(facts: Facts, *, judged: Judged, request: RangeRequest, readings: tuple[Reading, ...] = ()) -> Facts:

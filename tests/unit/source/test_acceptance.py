@@ -111,6 +111,25 @@ def test_what_is_asked_names_everything_that_the_record_was_accepted_under() -> 
     assert asked.accepted_verifier_version == VERIFIER_VERSION
 
 
+@pytest.mark.parametrize(("version", "is_new"), [("6", False), (VERIFIER_VERSION, True)])
+def test_a_record_from_before_policy_paths_were_stored_keeps_its_tag(version: str, is_new: bool) -> None:
+    trust = {"root": {"commit": ROOT, "policyDigest": "sha256:" + "0" * 64}, "policyPath": "strict.yaml"}
+    source = parse_git_source(
+        {
+            "apiVersion": "gitops-ctl.dev/v1alpha1",
+            "kind": "GitSource",
+            "metadata": {"name": "network", "namespace": "tenant"},
+            "spec": {"url": REQUEST.url, "ref": {"tag": "v1"}, "trust": trust},
+        }
+    )
+    before = replace(BEFORE, tag="7" * 40, verifier_version=version)
+    facts = Facts(trusted=True, accepted=before)
+    asked = range_request(source, facts=facts, tip=RemoteTip(OLD, before.tag), url=REQUEST.url, now=NOW)
+    unfinished = replace(VERDICT, accepted=OLD, verdict="VerificationInProgress", pending=True, effects_allowed=False)
+    assert asked.has_new_policy_path is is_new
+    assert record(before, unfinished, asked).tag == ("" if is_new else before.tag)
+
+
 def test_a_new_policy_path_is_recorded_once_the_history_is_accepted_under_it() -> None:
     request = replace(REQUEST, policy_path="strict.yaml", accepted_policy_path=BEFORE.policy_path)
     refused = replace(VERDICT, accepted=OLD, verdict="PathNotAuthorised", effects_allowed=False)
