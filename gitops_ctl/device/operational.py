@@ -133,6 +133,14 @@ class InstallState:
         """Versions whose activation is not finished."""
         return tuple(version.name for version in self.versions if version.state is VersionState.PENDING)
 
+    def is_partial(self, wanted: str) -> bool:
+        """Return True if only some supervisors list the version, whose name may lack its last parts."""
+        return any(version.name in self.partial for version in self.matching(wanted))
+
+    def expand_running(self, name: str) -> str:
+        """Return the full name of the running version, of which OS.Verify may give only the first parts."""
+        return self.running if self.running.startswith(f"{name}.") else name
+
     def holds(self, wanted: str, *, states: tuple[VersionState, ...]) -> str:
         """The one version that is `wanted` or begins with it and a dot, in one of the states; empty for none or several."""
         found = [version.name for version in self.matching(wanted) if version.state in states]

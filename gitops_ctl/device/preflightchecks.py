@@ -67,8 +67,9 @@ def flash_space(platform: Seen[Platform], install: Seen[InstallState], *, needed
     if short:
         told = ", ".join(f"{flash.place} has {flash.free} bytes free" for flash in short)
         return _not(name, reason, f"image and packages need {required} bytes; try `install remove inactive`: {told}")
-    if not platform.complete or not 0 < expected <= len(seen):
-        why = platform.why or f"the flash of {len(seen)} of {expected or '?'} supervisors is known"
+    known = len({flash.place for flash in seen})  # several locations may mount the flash of one member
+    if not platform.complete or not 0 < expected <= known:
+        why = platform.why or f"the flash of {known} of {expected or '?'} supervisors is known"
         return _not(name, reason, why, unknown=True)
     return Check(name, Status.PASS, message=f"{min(flash.free for flash in seen)} bytes free, {required} needed")
 

@@ -29,6 +29,7 @@ from gitops_ctl.fleet.evidence import is_authority_current
 from gitops_ctl.fleet.gate import Gate, bindings_of, gate_of
 from gitops_ctl.fleet.leaf import ACTIVATIONS, PREPARE_ONLY, Leaf
 from gitops_ctl.fleet.receipt import matches_target
+from gitops_ctl.fleet.trees import strings_at
 
 _ENDED_PODS: Final = ("Succeeded", "Failed")
 _WINDOWED: Final = frozenset({"StandbyActivation", "PrimaryActivation"})
@@ -67,6 +68,11 @@ async def denial(work: Work, stage: str) -> Denial | None:
             "ClaimNotAllowed", work.gate.message or f"the gate says {work.gate.effective_state}", is_timed=False
         )
     return await _first(work, stage, (*_EARLY, _quiescent))
+
+
+async def find_gate_denial(work: Work) -> Denial:
+    """Return why a closed gate denies the next claim. A lost journal comes first, because that wait must not time out."""
+    return await _journal(work, "") or Denial("ClaimNotAllowed", work.gate.message)
 
 
 async def expired(work: Work, stage: str) -> Denial | None:
@@ -302,10 +308,11 @@ async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denia
         return Denial("StandbyUnavailable", why)
     if why := find_missing_members(work.leaf, seen.install.value):
         return Denial(MEMBER_MISSING, why)
+    await _record_members(work, seen.install.value.members)
     if not is_first and stage not in ACTIVATIONS:
         return None
     validated = text_at(work.leaf.status, "validatedVersion")
-    if stage in ACTIVATIONS and validated in seen.install.value.partial:
+    if stage in ACTIVATIONS and seen.install.value.is_partial(validated):
         return Denial("InstallNotConverged", f"not every supervisor or stack member lists {validated}")
     try:
         saved = await saved_of(work.ports, work.access)
@@ -317,6 +324,12 @@ async def _unfit(work: Work, stage: str, seen: Look, *, is_first: bool) -> Denia
     )
     bad = next((one for one in checks if one.blocks), None)
     return Denial(bad.reason, bad.message) if bad is not None else None
+
+
+async def _record_members(work: Work, members: tuple[str, ...]) -> None:
+    """A member that joined since the upgrade began reloads with the others, so it has to come back too."""
+    if len(members) > 1 and members != strings_at(work.leaf.status, "stackMembers"):
+        work.leaf = await work.desk.write(work.leaf, {"stackMembers": list(members)})
 
 
 def _standby_unfit(leaf: Leaf, stage: str, standby: Standby) -> str:
@@ -331,9 +344,12 @@ def _standby_unfit(leaf: Leaf, stage: str, standby: Standby) -> str:
 def _third_version(work: Work, seen: Look, previous: str) -> Denial | None:
     """A way back is for a device that runs, proven, another version than the two that were expected."""
     why = third_version_problem(seen)
-    if not why and (seen.running == previous or matches_target(seen.running, work.leaf.target_version)):
+    if not why and (seen.running == previous or matches_target(seen.running_in_full, work.leaf.target_version)):
         why = f"the device runs {seen.running} meanwhile"
-    return Denial("DeviceNotQuiescent", why) if why else None
+    if why:
+        return Denial("DeviceNotQuiescent", why)
+    missing = find_missing_members(work.leaf, seen.install.value)
+    return Denial(MEMBER_MISSING, missing) if missing else None
 
 
 _EARLY: Final[tuple[_Check, ...]] = (_journal, _window, _room, _maintenance, _authority, _siblings, _pods, _inventory)

@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import Conflict
 from gitops_ctl.device.journal import JournalUnavailable
 from gitops_ctl.device.journalrecords import Claim, ClaimKey
 from gitops_ctl.device.worker import leafstatus, preparing, sending, settling, starting
-from gitops_ctl.device.worker.claims import Denial, forgotten, forgotten_commit, is_given_up, is_unsent
+from gitops_ctl.device.worker.claims import find_gate_denial, forgotten, forgotten_commit, is_given_up, is_unsent
 from gitops_ctl.device.worker.deadlines import activation_deadline, is_over
 from gitops_ctl.device.worker.decision import Next, Step, next_step
 from gitops_ctl.device.worker.gatepass import pass_gate
@@ -124,7 +124,7 @@ async def _wait_for_gate(work: Work) -> float:
     leaf, gate = work.leaf, work.gate
     is_paused = leaf.is_halted or (leaf.manager_control is not None and leaf.manager_control.pause)
     if gate.may_progress and gate.message and not is_paused:
-        return await sending.handle_denial(work, Denial("ClaimNotAllowed", gate.message))
+        return await sending.handle_denial(work, await find_gate_denial(work))
     return work.ports.poll_s
 
 

@@ -52,6 +52,11 @@ class Look:
         return self.verified.version if self.verified is not None else ""
 
     @property
+    def running_in_full(self) -> str:
+        """`running` with the parts that only install-oper names; use it to compare with a target."""
+        return self.install.value.expand_running(self.running)
+
+    @property
     def unrest(self) -> str:
         """Why the device is not quiescent at a known version; empty when it is."""
         if self.verified is None:

@@ -162,19 +162,12 @@ def judge_activation(leaf: Leaf, look: Look, terms: Terms) -> Judgement:
             return End("RebootTimeout", "RebootTimeout", f"the device is not back: {look.why}")
         return Wait(look.why, away=look.is_away)
     running, previous = look.running, text_at(leaf.status, "previousVersion")
-    if _runs(look, leaf.target_version):
+    if matches_target(look.running_in_full, leaf.target_version):
         return _on_target(leaf, look, over=over, may_commit=terms.may_commit)
     if not previous or is_same_version(running, previous):
         # A restored cluster may not know it any more: then whatever runs may be the version that the switch is about to leave.
         return _on_previous(leaf, look, over=over, is_still=look.still_s >= terms.still_s)
     return _on_another(leaf, look, previous, over=over)
-
-
-def _runs(look: Look, version: str) -> bool:
-    """Return True if the version runs. A shorter name from OS.Verify must not be taken for a third version and rolled back."""
-    listed_name = look.install.value.running
-    name = listed_name if matches_target(listed_name, look.running) else look.running
-    return matches_target(name, version)
 
 
 def find_missing_members(leaf: Leaf, install: InstallState) -> str:
@@ -243,7 +236,7 @@ def judge_rollback(leaf: Leaf, look: Look, *, now: datetime, may_commit: bool) -
     if look.verified is None:
         late = f"the device is not back: {look.why}"
         return _unclear("RollbackTimeout", late) if over else Wait(look.why, away=look.is_away)
-    if not _runs(look, previous):
+    if not matches_target(look.running_in_full, previous):
         why = f"{look.running} runs, not {previous}" if previous else f"{look.running} runs; {_LOST}"
         return End("Failed", "RollbackFailed", why) if over else Wait(why)
     done = End("RolledBack", "RolledBack", f"{look.running} runs again and is committed", settled=True)
@@ -274,14 +267,15 @@ def judge_rest(look: Look, *, still_s: float) -> Wait | Proven:
     return Wait(look.unrest) if look.unrest else Proven(f"the device is at rest and runs {look.running}")
 
 
-def judge_end(leaf: Leaf, look: Look, *, now: datetime, still_s: float) -> Wait | Proven:
+def judge_end(leaf: Leaf, look: Look, *, now: datetime, still_s: float, has_history: bool) -> Wait | Proven:
     """Whether what became of an ended leaf is proven.
 
     A device at rest proves it, except for an install that may or may not have added what the device lists now.
     An install reloads nothing, so time ends it too. Only proof or a recovery ends an activation.
+    Without `has_history` the leaf may lack the claim of an activation, so time ends nothing until the device is at rest.
     """
     rest = judge_rest(look, still_s=still_s)
-    if _is_install_over(leaf, now):
+    if _is_install_over(leaf, now) and (has_history or isinstance(rest, Proven)):
         return Proven("nothing was activated, and the time for installs is over")
     if isinstance(rest, Wait) or text_at(leaf.status, "failureReason") != INSTALL_UNKNOWN:
         return rest

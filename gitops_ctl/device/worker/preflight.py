@@ -188,9 +188,10 @@ class Preflights:
 
 def checks_of(looked: DeviceLook, image: ImageAnswer, order: Order, *, block: bool) -> tuple[Check, ...]:
     """All checks of one preflight, in the order of the contract."""
+    running = looked.install.value.expand_running(looked.running)
     found = [
         preflightchecks.netconf(looked.netconf),
-        imagechecks.unpreparable(looked.running, order.version if order.prepares else "")
+        imagechecks.unpreparable(running, order.version if order.prepares else "")
         or imagechecks.gnoi(looked.gnoi, running=looked.running, absent=looked.absent),
     ]
     if not order.preinstalled:

@@ -4,6 +4,7 @@ from gitops_ctl.core.jsonvalue import JsonObject, text_at
 from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.worker.leafwork import Work
 from gitops_ctl.device.worker.looking import Look
+from gitops_ctl.device.worker.observing import find_missing_members
 from gitops_ctl.fleet.leaf import Leaf
 from gitops_ctl.fleet.receipt import receipt_problem
 
@@ -21,7 +22,8 @@ def prepared_problem(leaf: Leaf, prepared: Leaf | None, look: Look) -> str:
     receipt = prepared.receipt
     if text_at(receipt, "receiptHash") != leaf.binding.prepared_receipt_hash:
         return "the receipt is another one than the activation names"
-    return receipt_problem(receipt) or _differs(leaf, receipt, look)
+    missing = find_missing_members(prepared, look.install.value)
+    return receipt_problem(receipt) or _differs(leaf, receipt, look) or missing
 
 
 def _differs(leaf: Leaf, receipt: JsonObject, look: Look) -> str:
@@ -30,7 +32,7 @@ def _differs(leaf: Leaf, receipt: JsonObject, look: Look) -> str:
     if text_at(receipt, "runningVersion") != look.running:
         return f"the device runs {look.running}, the receipt says {text_at(receipt, 'runningVersion')}"
     validated = text_at(receipt, "validatedVersion")
-    if validated in look.install.value.partial:
+    if look.install.value.is_partial(validated):
         return f"not every supervisor lists {validated}"
     state = inventory_state(look.install, validated)
     return "" if state == "Installed" else f"the device lists {validated} as {state}"

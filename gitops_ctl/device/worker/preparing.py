@@ -52,9 +52,9 @@ def _unproven(work: Work, seen: Look) -> str:
     if seen.unrest:
         return seen.unrest
     target = work.leaf.target_version
-    if matches_target(seen.running, target):
+    if matches_target(seen.running_in_full, target):
         return f"the device runs {target} already"
-    if any(matches_target(name, target) for name in seen.install.value.partial):
+    if seen.install.value.is_partial(target):
         return f"not every supervisor lists {target}"
     state = inventory_state(seen.install, target)
     return "" if state == "Installed" else f"the device lists {target} as {state}"

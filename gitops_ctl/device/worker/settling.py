@@ -11,6 +11,7 @@ from gitops_ctl.device.operational import inventory_state
 from gitops_ctl.device.worker import leafstatus
 from gitops_ctl.device.worker.claims import is_unsent
 from gitops_ctl.device.worker.deadlines import is_over, last_deadline
+from gitops_ctl.device.worker.history import history_problem
 from gitops_ctl.device.worker.leafstatus import INSTALL_COMMIT, INSTALL_STAGES, last_stage
 from gitops_ctl.device.worker.leafwork import AGAIN, Work
 from gitops_ctl.device.worker.looking import Look, look
@@ -69,7 +70,7 @@ async def settle_standby(work: Work) -> float:
         "individualSupervisorInstall": True,
         "validatedVersion": seen.verified.standby.version,
     }
-    if not matches_target(seen.running, work.leaf.target_version):
+    if not matches_target(seen.running_in_full, work.leaf.target_version):
         shown["previousVersion"] = seen.running
     # The next activation rests on these; a restored cluster may have lost them.
     lost = {name: value for name, value in shown.items() if not work.leaf.status.get(name)}
@@ -106,7 +107,8 @@ async def _looked(work: Work) -> Look:
 async def look_on(work: Work) -> float:
     """An ended leaf whose outcome is not proven: it is settled as soon as a look proves it."""
     seen = _as_far_as(last_stage(work.leaf), await _looked(work))
-    judgement = judge_end(work.leaf, seen, now=work.now, still_s=work.ports.still_s)
+    has_history = not history_problem(work.ports.journal, work.device, work.leaf)
+    judgement = judge_end(work.leaf, seen, now=work.now, still_s=work.ports.still_s, has_history=has_history)
     if isinstance(judgement, Wait):
         return work.ports.poll_s
     settled = leafstatus.settled_condition(judgement.message)

@@ -54,9 +54,9 @@ async def _checked(work: Work) -> tuple[str, str] | None:
     look, checks = await device_checks(work.ports, work.access, target=work.leaf.target_version, image_bytes=None)
     assert look.verified is not None
     prepares = work.leaf.strategy == PREPARE_ONLY and not work.leaf.is_preinstalled
-    if prepares and (bad := unpreparable(look.running, work.leaf.target_version)) is not None:
+    if prepares and (bad := unpreparable(look.running_in_full, work.leaf.target_version)) is not None:
         return bad.reason, bad.message
-    if matches_target(look.running, work.leaf.target_version) and not look.unrest:
+    if matches_target(look.running_in_full, work.leaf.target_version) and not look.unrest:
         await _has_it(work, look)
         return None
     if (problem := _device_problem(look.verified, checks)) is not None:

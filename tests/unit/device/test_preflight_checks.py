@@ -89,6 +89,11 @@ class TestFlashSpace:
         assert ended(check) == ("Unknown", "FlashSpaceInsufficient")
         assert check.message == "the flash of 1 of 2 supervisors is known"
 
+    def test_the_flash_of_one_member_counts_once(self):
+        twice = Seen(replace(FLASH.value, flash=(*FLASH.value.flash, *[Flash("flash-2", 10_000, 9_000)] * 2)))
+        check = checks.flash_space(twice, Seen(replace(STATE, supervisors=3)), needed=2_000)
+        assert ended(check) == ("Unknown", "FlashSpaceInsufficient")
+
     @pytest.mark.parametrize(
         ("platform", "install"),
         [
