@@ -197,7 +197,7 @@ class _Comparing:
         cluster, entry = self._question.cluster, self._question.entries.get(desired.id)
         declared = entry.declared if entry is not None else ""
         why = Why.DRIFTED if declared == desired.digest else Why.CHANGED if declared else Why.NEW
-        action = Apply(desired, why, was_ours=why is Why.DRIFTED)
+        action = Apply(desired, why, was_ours=why is Why.DRIFTED, known_uid=entry.uid if entry and declared else "")
         target = Target(
             client=cluster.client,
             mapper=cluster.mapper,

@@ -192,7 +192,7 @@ class _Attempt:
             if error.immutable_fields:
                 return await self._recreate(path, body, resource, error)
             raise
-        if needs_takeover(answer, is_new=self.action.why is Why.NEW):
+        if _needs_takeover(self.action, answer):
             try:
                 answer = await self._take_over(path, body, answer)
             except FieldConflict as error:
@@ -360,7 +360,12 @@ async def preview_apply(action: Apply, *, path: str, target: Target) -> JsonObje
     except FieldConflict as error:
         await authorize_force(action, error, path=path, target=target)
         wanted = await preview.apply(body, force=True)
-    return await preview.take_over(wanted) if needs_takeover(wanted, is_new=action.why is Why.NEW) else wanted
+    return await preview.take_over(wanted) if _needs_takeover(action, wanted) else wanted
+
+
+def _needs_takeover(action: Apply, answer: JsonObject) -> bool:
+    """An object that somebody made anew under the same name is as new to the Sync as an adopted one."""
+    return needs_takeover(answer, is_new=text_at(answer, "metadata", "uid") != action.known_uid)
 
 
 def _may_take_all(action: Apply) -> bool:

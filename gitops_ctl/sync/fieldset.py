@@ -52,6 +52,16 @@ def restrict(fields: JsonObject, document: JsonValue) -> JsonObject:
     return kept
 
 
+def restrict_to_equal(fields: JsonObject, document: JsonValue, live: JsonValue) -> JsonObject:
+    """Return the set without the values that differ between a document and the live object."""
+    kept: dict[str, JsonValue] = {}
+    for key in fields:
+        declared, stored, below = _declared_at(document, key), _declared_at(live, key), object_at(fields, key)
+        if (inner := restrict_to_equal(below, declared, stored)) or (not below and declared == stored):
+            kept[key] = inner
+    return kept
+
+
 def drop_fields(tree: JsonObject, fields: JsonObject, *, keep: JsonObject) -> JsonObject:
     """Return the tree without what `fields` holds and `keep` does not, as an apply removes what only its manager owned."""
     return {

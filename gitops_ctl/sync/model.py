@@ -342,12 +342,14 @@ class Apply:
     Attributes:
         was_ours: every declared field was ours before, so a conflict is drift and may be forced.
         look_first: nothing is known of the live object: read it before the first apply.
+        known_uid: UID of the object that was last applied; empty before the first apply.
     """
 
     desired: Desired
     why: Why
     was_ours: bool = False
     look_first: bool = False
+    known_uid: str = ""
 
     @property
     def id(self) -> ObjectId:

@@ -111,7 +111,8 @@ def decide(desired: Desired, facts: Facts) -> Apply | Drift | Held | None:
         return None
     if why is not Why.CHANGED and not facts.correct:
         return Drift(desired, why is not Why.DRIFTED)
-    return _waiting_for_deletion(desired, seen) or Apply(desired, why, was_ours=why is not Why.CHANGED)
+    action = Apply(desired, why, was_ours=why is not Why.CHANGED, known_uid=entry.uid)
+    return _waiting_for_deletion(desired, seen) or action
 
 
 def _difference(desired: Desired, entry: Entry, seen: Seen) -> Why | None:

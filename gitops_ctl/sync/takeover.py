@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.ids import GroupVersionKind
 from gitops_ctl.core.jsonvalue import EMPTY, JsonObject, JsonValue, object_at, objects_at, text_at
-from gitops_ctl.sync.fieldset import add_path, drop_fields, remove_path, restrict, union
+from gitops_ctl.sync.fieldset import add_path, drop_fields, remove_path, restrict, restrict_to_equal, union
 from gitops_ctl.sync.transform import transformed
 
 _FILE_MANAGERS: Final = frozenset({"kubectl-client-side-apply", "kubectl-create", "kubectl-replace"})
@@ -44,18 +44,20 @@ def owned_by_documents(tree: JsonObject) -> tuple[JsonObject, JsonObject]:
 
     A take-over gives us only what a file declared.  Defaults and what controllers wrote lose their owner and keep their values.
     """
-    ours, from_files, client_side = EMPTY, EMPTY, EMPTY
+    ours, from_files, unclear = EMPTY, EMPTY, EMPTY
     for entry in objects_at(tree, "metadata", "managedFields"):
         fields = object_at(entry, "fieldsV1")
         if is_applied_by(entry, FIELD_MANAGER):
             ours = fields
+        elif _is_client_side(entry) and text_at(entry, "manager") in _FILE_MANAGERS:
+            from_files = union(from_files, fields)
         elif _is_client_side(entry):
-            client_side = union(client_side, fields)
-            if text_at(entry, "manager") in _FILE_MANAGERS:
-                from_files = union(from_files, fields)
-    document = _read_last_applied(tree) if client_side else None
+            unclear = union(unclear, fields)
+    document = _read_last_applied(tree) if from_files or unclear else None
     if document is None:
         return ours, from_files
+    # Where the writer is unclear, a value that is no longer the file's is somebody else's, such as an autoscaler's.
+    client_side = union(from_files, restrict_to_equal(unclear, document, tree))
     return ours, add_path(restrict(client_side, document), _LAST_APPLIED)
 
 

@@ -281,3 +281,33 @@ async def test_a_job_with_a_ttl_runs_once_per_content_and_its_outcome_outlives_i
     await site.until_ready()
     assert site.manager.calls["apply", "jobs"] == 1
     assert await actions(site) == {"same"}
+
+
+async def test_an_object_that_kubectl_made_anew_is_taken_over_again(site: Bench, control_plane: Any) -> None:
+    def settings(**data: str) -> str:
+        return build(site, "v1", "ConfigMap", "settings", data=data)
+
+    site.push({"settings.yaml": settings(stays="1", leaves="1")})
+    await site.sync()
+    await site.until_ready()
+    await site.stop()
+    await run_kubectl(control_plane, ["replace", "--force"], settings(stays="1", leaves="1", extra="1"))
+    assert "/data/extra" in [change.pointer for change in (await diff(site))["settings"].changes]
+    commit = site.push({"settings.yaml": settings(stays="1")})
+    await site.restart()
+    await site.until_ready(commit=commit)
+    assert (await site.get("configmaps", "settings"))["data"] == {"stays": "1"}
+
+
+async def test_without_managed_fields_a_value_that_changed_since_kubectl_applied_it_stays(
+    site: Bench, control_plane: Any
+) -> None:
+    path = site.path("deployments", "web", group=APPS)
+    await run_kubectl(control_plane, ["apply"], workload(site, "Deployment", "web", replicas=2, paused=True))
+    await site.admin.patch_merge(path, {"spec": {"replicas": 0}})
+    await site.admin.patch_merge(path, {"metadata": {"managedFields": [{}]}})
+    site.push({"web.yaml": workload(site, "Deployment", "web")})
+    await site.sync()
+    await site.until_ready()
+    live: Any = await site.admin.get(path)
+    assert (live["spec"]["replicas"], "paused" in live["spec"]) == (0, False)
