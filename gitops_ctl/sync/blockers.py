@@ -106,21 +106,36 @@ class Blockers:
             companions = [item for item in self._free if item.namespace == namespace and item.group_kind in _COMPANIONS]
             await self.block(companions, Blocker(Delay.WAITING, f"it may serve {workload}, which is not deleted yet"))
 
-    async def block_controllers(self, pending: Entry, *, spared: Collection[ObjectId]) -> None:
-        """Block the workloads and bindings that may belong to the controller which has to finalize `pending`."""
+    async def block_controllers(self, pending: Entry, *, later: Collection[ObjectId], is_stuck: bool) -> None:
+        """Block the workloads and bindings that may belong to the controller which has to finalize `pending`.
+
+        What left Git `later` is spared once `pending` is stuck.  A workload without a ServiceAccount is hardly a controller:
+        it waits only for a custom resource that left Git with it.
+        """
         suspects = [
             item
             for item, one in self._free.items()
             if (item.group_kind in WORKLOADS or (item.group_kind in BINDINGS and one.view and one.view.binds))
-            and item not in spared
+            and not (is_stuck and item in later)
         ]
         try:
             tree = await self._read(pending) if suspects else EMPTY
             is_controlled = not _BUILT_IN_FINALIZERS.issuperset(list_at(tree, "metadata", "finalizers"))
         except GitopsError:
             is_controlled = True
-        if is_controlled:
-            await self.block(suspects, Blocker(Delay.WAITING, f"it may be needed to finalize {pending.id}"))
+        is_custom = stage_of(pending.id.group_kind) is Stage.CUSTOM
+        for item in suspects if is_controlled else ():
+            if item in self._free and ((is_custom and item not in later) or await self._may_have_rights(item)):
+                await self.block([item], Blocker(Delay.WAITING, f"it may be needed to finalize {pending.id}"))
+
+    async def _may_have_rights(self, item: ObjectId) -> bool:
+        if item.group_kind not in WORKLOADS:
+            return True
+        try:
+            needs = find_references(item, await self._read(self._free[item].entry))
+        except GitopsError:
+            return True
+        return any(need.group_kind == SERVICE_ACCOUNT and need.name != "default" for need in needs)
 
     def has_referable(self) -> bool:
         """Return True if some object that is not blocked yet is of a kind that others use."""

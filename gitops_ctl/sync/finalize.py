@@ -6,11 +6,11 @@ here as for every prune.
 
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
-from datetime import datetime
 
 from gitops_ctl.api.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import listed
+from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject
 from gitops_ctl.sync.clusters import kubeconfig_of
@@ -163,9 +163,13 @@ async def _remove(world: World, sync: Sync, memory: Memory, *, remover: Remover)
     unlisted = [entry for item, entry in entries.items() if item not in state.lists]
     in_doubt = await listing.in_doubt(sync, going=unlisted, discovery=discovery)
     facts = replace(removal.facts, enabled=True, withheld="", in_doubt=in_doubt, ends_sync=True)
-    is_in_time = datetime.fromisoformat(str(sync.metadata.deletion_timestamp)).timestamp() > removal.overdue_s
+    # Pods get their time to go only once their workloads may be deleted; a wait for a consent does not count.
+    since_s = memory.removing_since_s
+    is_in_time = since_s is None or removal.now_s - since_s < to_seconds(sync.spec.timeout)
     removal = replace(removal, facts=facts, delay_s=0.0, waits_for_users=is_in_time, release=release)
     pruned = await remove_unlisted(removal, entries.values(), memory=memory)
+    if since_s is None and (not pruned.blocked or pruned.lacks_data_consent):
+        memory.removing_since_s = removal.now_s
     await release(pruned.kept)
     # Its entry is what keeps a namespace or a definition from going, and what it uses, while a further round may judge them.
     left = entries.keys() - {*pruned.dropped, *released}

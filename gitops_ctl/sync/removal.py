@@ -173,13 +173,13 @@ async def _find_blockers(removal: Removal, fates: Survivors) -> Blockers:
     checks_use = "InUse" not in removal.spec.skipped
     held = {one.id for one in removal.held}
     unsettled = {item for item in held if item in entries and entries[item].uid}.union(fates.unknown)
-    leaving = {*(item.entry.id for item in fates.doomed), *fates.terminating, *fates.released}
+    leaving = {*(item.entry.id for item in fates.doomed), *fates.terminating}
     if checks_use and blockers.has_referable():
         # The document of an applied object says what it uses; any other has to be read.
         applied = {item: one.tree for item, one in state.objects.items() if item not in held and one.mode in _APPLIED}
         users = {**removal.users, **applied}
         await blockers.block_used((user for user in users.items() if user[0] not in leaving), Delay.USED)
-        for item in sorted(entries.keys() - leaving - held - unsettled - applied.keys()):
+        for item in sorted(entries.keys() - {*leaving, *fates.released, *held, *unsettled, *applied}):
             await blockers.block_needs(entries[item], Delay.USED, state="stays")
         await blockers.block_used_in_cluster(known={*leaving, *applied, *unsettled})
     going = [item.entry for item in fates.doomed]
@@ -260,9 +260,8 @@ async def _delete(removal: Removal, plan: RemovalPlan, result: Removed, *, memor
             followed.add(item)
             view, entry = result.terminating.get(item), removal.entries[item]
             await blockers.block_needs(entry, Delay.WAITING, state="is not gone yet")
-            # What left Git later than an object that is stuck is not held up by it any longer.
-            latest_s = since.get(item, 0.0) if view is not None and removal.is_overdue(view) else float("inf")
-            await blockers.block_controllers(entry, spared={other for other, at_s in since.items() if at_s > latest_s})
+            later = {other for other, at_s in since.items() if at_s > since.get(item, 0.0)}
+            await blockers.block_controllers(entry, later=later, is_stuck=view is not None and removal.is_overdue(view))
         if (ids := [item.entry.id for item in wave])[0] in rights:
             if left := followed | (blockers.found.keys() - plan.fates.kept.keys() - rights):
                 await blockers.block(ids, Blocker(Delay.WAITING, f"the Sync needs it to delete {min(left)}"))

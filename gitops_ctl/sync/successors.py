@@ -2,6 +2,7 @@
 
 Git does not record renames, so any held object that is new may replace an old one of its kind, name or file.  The exception
 is a new object that the server refuses only because the old one exists: then the old one has to go first.
+An applied object that lacks a held one cannot replace anything yet either.
 """
 
 import re
@@ -16,7 +17,7 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.jsonvalue import JsonObject, JsonValue, list_at, object_at, objects_at
 from gitops_ctl.sync.model import Desired, DesiredState, Entry, Held
 from gitops_ctl.sync.order import BINDINGS, RBAC_GROUP, WORKLOADS
-from gitops_ctl.sync.references import SECRET, SERVICE
+from gitops_ctl.sync.references import SECRET, SERVICE, find_references
 from gitops_ctl.sync.remove import Remover
 
 ROUTES: Final = frozenset(
@@ -30,6 +31,9 @@ _FAMILIES: Final = (
 )
 """Kinds that can do each other's job."""
 
+_MAY_EXIST: Final = frozenset({ErrorCode.ENCRYPTED, ErrorCode.OWNED_ELSEWHERE, ErrorCode.FIELD_CONFLICT})
+"""Reasons to hold an object that somebody else supplies."""
+
 _TAKEN: Final = re.compile(r"already|duplicate|conflict", re.IGNORECASE)
 _QUOTA: Final = re.compile(r"exceeded quota: \S+ requested: (\S+), used: (\S+), limited: (\S+)")
 _NO_COUNT: Final = re.compile(r"cpu|memory|storage|^requests\.|^limits\.|^hugepages-")
@@ -41,9 +45,11 @@ def may_replace(held: Held, old: Entry, *, is_new: bool) -> bool:
         return old.id.group_kind == SECRET or _stem(held.file) == _stem(old.file)
     if held.file and held.file == old.file:
         return True
-    kinds = {held.id.group_kind, old.id.group_kind}
-    is_alike = held.id.kind == old.id.kind or any(kinds <= family for family in _FAMILIES)
-    return is_new and (is_alike or held.id.name == old.id.name)
+    return is_new and (_is_alike(held.id, old.id) or held.id.name == old.id.name)
+
+
+def _is_alike(one: ObjectId, other: ObjectId) -> bool:
+    return one.kind == other.kind or any({one.group_kind, other.group_kind} <= family for family in _FAMILIES)
 
 
 def _stem(file: str) -> str:
@@ -65,6 +71,7 @@ async def find_replaced(
     for old in going:
         by_kind.setdefault(old.id.group_kind, []).append(old)
     undecided = list(going)
+    absent: set[ObjectId] = set()
     for one in sorted(held, key=lambda item: item.id):
         alike = by_kind.get(one.id.group_kind, [])
         if rivals := await _find_rivals(one, alike, desired=state.objects.get(one.id), remover=remover):
@@ -75,7 +82,22 @@ async def find_replaced(
             reason = f"{name} is held and may replace it"
             waiting |= {old.id: reason for old in undecided if may_replace(one, old, is_new=is_new)}
             undecided = [old for old in undecided if old.id not in waiting]
+            if is_new and one.code not in _MAY_EXIST:
+                absent.add(one.id)
+    waiting |= _find_replaced_by_users(undecided, absent=absent, state=state)
     return {item: reason for item, reason in waiting.items() if item not in in_the_way}
+
+
+def _find_replaced_by_users(
+    going: Sequence[Entry], *, absent: set[ObjectId], state: DesiredState
+) -> dict[ObjectId, str]:
+    """Return those of `going` whose possible successor refers to an object that could not be created."""
+    waiting: dict[ObjectId, str] = {}
+    for item, desired in state.objects.items() if going and absent else ():
+        if lacking := absent & find_references(item, desired.tree, strict=True):
+            reason = f"{item} may replace it and needs {min(lacking)}, which is held"
+            waiting |= {old.id: reason for old in going if _is_alike(item, old.id)}
+    return waiting
 
 
 def lacks_only_quota(held: Held) -> bool:

@@ -50,6 +50,7 @@ class Memory:
         permitted: objects with UIDs of a removal that passed the guards and is not finished.
         consented: those of them that need a consent and have it, by the digest in `consent`.
         unlisted_s: since when each entry is without a document, on the boot clock.
+        removing_since_s: since when the guards let a deleted Sync remove its objects, on the boot clock.
         unhealthy_since_s: since when each object is waited for, on the boot clock.
         waits: the last pass left objects that are not healthy yet.
         minds_others: the last pass depended on what other Syncs ask for.
@@ -75,6 +76,7 @@ class Memory:
     consent: str = ""
     consented: frozenset[tuple[ObjectId, str]] = frozenset()
     unlisted_s: dict[ObjectId, float] = field(default_factory=dict)
+    removing_since_s: float | None = None
     wait_key: tuple[object, ...] = ()
     unhealthy_since_s: dict[ObjectId, float] = field(default_factory=dict)
     waits: bool = False
