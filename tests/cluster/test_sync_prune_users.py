@@ -46,7 +46,7 @@ async def test_an_object_that_somebody_took_over_still_counts_as_a_user(site: Be
 
 
 async def test_a_stuck_object_holds_only_workloads_that_could_be_its_controller(site: Bench) -> None:
-    stuck = files(manifest("ConfigMap", "stuck", meta={"finalizers": ["example.net/never"]}))
+    stuck = files(manifest("ServiceAccount", "stuck", meta={"finalizers": ["example.net/never"]}))
     later = files(deployment("plain"), deployment("operator", account="operator"))
     await start(site, {**stuck, **later})
     status = await site.until_ready(commit=site.push(delete=list(stuck)))
@@ -56,7 +56,7 @@ async def test_a_stuck_object_holds_only_workloads_that_could_be_its_controller(
         await until_gone(site, "deployments", "plain", **APPS)
         assert await is_intact(site, "deployments", "operator", **APPS)
     finally:
-        await site.admin.patch_merge(site.path("configmaps", "stuck"), {"metadata": {"finalizers": None}})
+        await site.admin.patch_merge(site.path("serviceaccounts", "stuck"), {"metadata": {"finalizers": None}})
 
 
 async def test_waiting_for_a_consent_does_not_use_up_the_time_that_pods_have_to_go(site: Bench) -> None:
