@@ -14,7 +14,7 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.jsonvalue import JsonObject, int_at, list_at, object_at, objects_at, text_at
+from gitops_ctl.core.jsonvalue import JsonObject, bool_at, int_at, list_at, object_at, objects_at, text_at
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.documents.problem import Problem
@@ -54,6 +54,10 @@ def _rollout(document: Document) -> Iterator[Flaw]:
     yield from _canaries(plan)
     yield from _endpoints(plan)
     yield from _check_source_priorities(plan)
+    if bool_at(plan, "health", "network", "requireNeighborsFull"):
+        message = "requireNeighborsFull never passes: workers report CDP and LLDP neighbours, not routing adjacencies"
+        pointer = f"{_PLAN}/health/network/requireNeighborsFull"
+        yield Flaw(ErrorCode.RULE, message, pointer, "name them in requiredNeighbors", severity="warning")
     try:
         warnings = [str(item) for item in plan_warnings(plan_of(plan), policy_freshness_s=STRICTEST_FRESHNESS_S)]
     except Malformed:

@@ -204,6 +204,11 @@ def test_what_the_planner_or_a_worker_always_refuses_is_an_error(member, value):
     assert [item[1] for item in said(plan(**{member: value}))] == [f"/spec/plan/{member}"]
 
 
+def test_a_gate_that_no_worker_can_satisfy_is_a_warning():
+    found = said(plan(health={"network": {"enabled": True, "requireNeighborsFull": True}}), severity="warning")
+    assert "/spec/plan/health/network/requireNeighborsFull" in [item[1] for item in found]
+
+
 def test_two_sources_that_the_planner_cannot_choose_between_are_a_warning():
     scoped = an_https_source() | {"deviceSelector": {"matchLabels": {"site": "north"}}}
     sources = [an_https_source(), scoped | {"name": "one"}, scoped | {"name": "two"}]
