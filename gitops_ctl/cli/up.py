@@ -1,6 +1,7 @@
 """`gitops-ctl up` and `gitops-ctl down`: a working system on this machine, control plane and manager."""
 
 import asyncio
+import shlex
 import shutil
 import sys
 from pathlib import Path
@@ -18,13 +19,13 @@ from gitops_ctl.local.binaries import assets_warnings
 from gitops_ctl.local.controlplane import Options
 from gitops_ctl.local.gitea import GiteaFolder
 from gitops_ctl.local.progress import progress_for
-from gitops_ctl.local.state import SystemFolder, SystemState, state_home
+from gitops_ctl.local.state import SystemFolder, SystemState, default_directory
 from gitops_ctl.local.system import Provider, Request, bring_up, is_of_kind, run_in_foreground, take_down
 
 _directory = click.option(
     "--directory",
     type=click.Path(file_okay=False, path_type=Path),
-    default=lambda: state_home() / "local",
+    default=default_directory,
     show_default="$XDG_STATE_HOME/gitops-ctl/local",
     help="Folder of the local system.",
 )
@@ -134,7 +135,8 @@ def _print_next_steps(state: SystemState, folder: SystemFolder) -> None:
             f"gitops-ctl reconcile gsync/main -n {namespace}",
             f"gitops-ctl status -n {namespace}",
         ]
-    say("", "next:", *(f"  {step}" for step in (f"export KUBECONFIG={state.kubeconfig}", *steps, "gitops-ctl down")))
+    steps = [f"export KUBECONFIG={shlex.quote(state.kubeconfig)}", *steps, folder.format_command("down")]
+    say("", "next:", *(f"  {step}" for step in steps))
 
 
 @click.command()

@@ -11,8 +11,6 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.local.state import SystemFolder, SystemState
 
-ANEW = "`gitops-ctl down --purge` removes the cluster; `gitops-ctl up --provider processes` needs no kind then"
-"""The way out of any failure with kind."""
 _ENGINES = ("docker", "nerdctl", "podman")
 """kind takes the first that is installed, whether it answers or not."""
 _ENGINE_VARIABLE = "KIND_EXPERIMENTAL_PROVIDER"
@@ -33,7 +31,13 @@ def engine_name() -> str:
 def how_to_revive(folder: SystemFolder) -> str:
     """The hint for a cluster that is there and does not answer: first what keeps its data."""
     start = f"{engine_name()} start {cluster_name(folder)}-control-plane"
-    return f"its container has to run (`{start}`), with Kubernetes 1.30 or newer.  Else: {ANEW}"
+    return f"its container has to run (`{start}`), with Kubernetes 1.30 or newer.  Else: {_describe_reset(folder)}"
+
+
+def _describe_reset(folder: SystemFolder) -> str:
+    """The way out of any failure with kind."""
+    purge, start = folder.format_command("down --purge"), folder.format_command("up --provider processes")
+    return f"`{purge}` removes the cluster; `{start}` needs no kind then"
 
 
 def cluster_name(folder: SystemFolder) -> str:
@@ -52,13 +56,13 @@ async def create_cluster(kind: Path, *, folder: SystemFolder) -> None:
     Raises:
         TerminalError: kind refused (LOCAL_SYSTEM).
     """
-    clusters = (await _kind(kind, "get", "clusters")).split()
+    clusters = (await _kind(kind, "get", "clusters", hint=_describe_reset(folder))).split()
     # Before it is made: `down --purge` finds one that was left half made, too.
     folder.write_state(kind_state(folder))
     if cluster_name(folder) in clusters:
         await _kind(kind, "export", "kubeconfig", *_named(folder), hint=how_to_revive(folder))
         return
-    await _kind(kind, "create", "cluster", *_named(folder), "--wait", "180s")
+    await _kind(kind, "create", "cluster", *_named(folder), "--wait", "180s", hint=_describe_reset(folder))
 
 
 async def delete_cluster(kind: Path, *, folder: SystemFolder) -> None:
@@ -67,7 +71,7 @@ async def delete_cluster(kind: Path, *, folder: SystemFolder) -> None:
     Raises:
         TerminalError: kind refused (LOCAL_SYSTEM).
     """
-    await _kind(kind, "delete", "cluster", *_named(folder))
+    await _kind(kind, "delete", "cluster", *_named(folder), hint=_describe_reset(folder))
 
 
 def _named(folder: SystemFolder) -> tuple[str, ...]:
@@ -94,7 +98,7 @@ async def _engine_answers(engine: str) -> bool:
             await process.wait()
 
 
-async def _kind(program: Path, *arguments: str, hint: str = ANEW) -> str:
+async def _kind(program: Path, *arguments: str, hint: str) -> str:
     process = await asyncio.create_subprocess_exec(
         str(program),
         *arguments,

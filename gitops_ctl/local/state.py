@@ -18,6 +18,7 @@ logs/          one file per process, and audit.log when asked for
 import fcntl
 import json
 import os
+import shlex
 import shutil
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
@@ -46,6 +47,11 @@ def state_home() -> Path:
     """Where local systems are kept when no folder is named."""
     base = os.environ.get("XDG_STATE_HOME") or str(Path.home() / ".local" / "state")
     return Path(base).absolute() / "gitops-ctl"
+
+
+def default_directory() -> Path:
+    """The folder that `up` and `down` take without --directory."""
+    return state_home() / "local"
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,6 +94,11 @@ class SystemFolder:
         self._ports = path / "ports.json"
         self._lock = path / "lock"
         self._mark = path / ".gitops-ctl-system"
+
+    def format_command(self, arguments: str) -> str:
+        """A command line for this system: without --directory it would stop or purge the default one instead."""
+        option = "" if self.path == default_directory() else f" --directory {shlex.quote(str(self.path))}"
+        return f"gitops-ctl {arguments}{option}"
 
     def create(self) -> None:
         """Make the folder, or take one that is there, and mark it before anything else is put into it."""
@@ -187,7 +198,7 @@ class SystemFolder:
             "another process already runs this local system",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(self.path),
-            hint="use it as it is, or stop it with `gitops-ctl down`",
+            hint=f"use it as it is, or stop it with `{self.format_command('down')}`",
         )
         with locked(self._lock, busy=busy):
             yield

@@ -236,7 +236,7 @@ def _require_no_kind(folder: SystemFolder) -> None:
             "a system of processes is asked for, and this folder has a cluster of kind",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
-            hint="use another --directory, or remove that cluster with `gitops-ctl down --purge`",
+            hint=f"use another --directory, or remove that cluster with `{folder.format_command('down --purge')}`",
         )
 
 
@@ -246,7 +246,7 @@ def _require_no_processes(folder: SystemFolder) -> None:
             "a cluster of kind is asked for, and this folder has the data of a system of processes",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
-            hint="use another --directory, or remove that system with `gitops-ctl down --purge`",
+            hint=f"use another --directory, or remove that system with `{folder.format_command('down --purge')}`",
         )
 
 
@@ -281,7 +281,7 @@ def _require_all_parts(request: Request, folder: SystemFolder, state: SystemStat
             f"the local system is up without {', '.join(missing)}",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
-            hint="stop it with `gitops-ctl down` and start it again; its data is kept",
+            hint=f"stop it with `{folder.format_command('down')}` and start it again; its data is kept",
         )
 
 
@@ -291,5 +291,5 @@ def _require_nothing_else(folder: SystemFolder, state: SystemState | None) -> No
             "another local system is up in this folder",
             code=ErrorCode.LOCAL_BUSY,
             subject=str(folder.path),
-            hint="stop it with `gitops-ctl down` (a cluster of kind: with --purge), or use another --directory",
+            hint=f"stop it with `{folder.format_command('down')}` (kind: with --purge), or use another --directory",
         )

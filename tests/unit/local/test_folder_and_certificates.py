@@ -4,6 +4,7 @@ In scope: who holds it, what a stale record means, which certificate is good for
 """
 
 import os
+import shlex
 import stat
 from datetime import timedelta
 from pathlib import Path
@@ -21,7 +22,7 @@ from gitops_ctl.local.certificates import Authority, service_account_key
 from gitops_ctl.local.controlplane import issue_kubeconfig
 from gitops_ctl.local.ports import pick_ports
 from gitops_ctl.local.resources import free_memory, require_memory
-from gitops_ctl.local.state import SystemFolder, SystemState, state_home
+from gitops_ctl.local.state import SystemFolder, SystemState, default_directory, state_home
 
 
 def a_state(kind: str = "processes") -> SystemState:
@@ -48,7 +49,13 @@ def test_only_one_process_can_hold_a_folder(tmp_path: Path) -> None:
     with SystemFolder(tmp_path).held(), pytest.raises(BlockedError) as caught, SystemFolder(tmp_path).held():
         pass
     assert caught.value.code is ErrorCode.LOCAL_BUSY
-    assert "gitops-ctl down" in caught.value.hint
+    assert f"`gitops-ctl down --directory {tmp_path}`" in caught.value.hint
+
+
+def test_a_suggested_command_names_any_folder_but_the_default(tmp_path: Path) -> None:
+    other = SystemFolder(tmp_path / "my lab").format_command("down --purge")
+    assert shlex.split(other) == ["gitops-ctl", "down", "--purge", "--directory", str(tmp_path / "my lab")]
+    assert SystemFolder(default_directory()).format_command("down") == "gitops-ctl down"
 
 
 @pytest.mark.parametrize("text", ["", "{", "[]", '{"kind": "processes"}', '"x"'], ids=repr)
