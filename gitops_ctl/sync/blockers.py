@@ -44,7 +44,7 @@ class Delay(enum.Enum):
     USED = enum.auto()
     """Its user is here to stay."""
     DRAINING = enum.auto()
-    """Its user should go by itself, like the old Pods of a rollout."""
+    """Its user should go by itself, like the old Pods of a rollout, or another Sync should create its successor."""
     WAITING = enum.auto()
     """Another apply or deletion of the same Sync has to succeed first."""
 
@@ -97,14 +97,14 @@ class Blockers:
             needs |= {item for item, one in self._free.items() if one.view is not None and account in one.view.binds}
         await self.block(needs, Blocker(delay, f"it is needed by {user.id}, which {state}"))
 
-    async def block_replaced(self, reasons: Mapping[ObjectId, str]) -> None:
+    async def block_replaced(self, reasons: Mapping[ObjectId, str], delay: Delay) -> None:
         """Block objects that wait for a successor, and what routes to, scales or shields the workloads among them."""
         waiting = sorted(self._free.keys() & reasons)
         for item in waiting:
-            await self.block([item], Blocker(Delay.WAITING, reasons[item]))
+            await self.block([item], Blocker(delay, reasons[item]))
         for namespace, workload in {item.namespace: item for item in waiting if item.group_kind in WORKLOADS}.items():
             companions = [item for item in self._free if item.namespace == namespace and item.group_kind in _COMPANIONS]
-            await self.block(companions, Blocker(Delay.WAITING, f"it may serve {workload}, which is not deleted yet"))
+            await self.block(companions, Blocker(delay, f"it may serve {workload}, which is not deleted yet"))
 
     async def block_controllers(self, pending: Entry, *, later: Collection[ObjectId], is_stuck: bool) -> None:
         """Block the workloads and bindings that may belong to the controller which has to finalize `pending`.

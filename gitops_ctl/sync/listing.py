@@ -241,6 +241,12 @@ class Listing:
                 found |= {item: desired.tree for item, desired in state.objects.items()}
         return found
 
+    async def collect_sibling_states(self, sync: Sync, *, discovery: Discovery) -> list[DesiredState]:
+        """Return what the other Syncs of the same source and cluster ask for, except those being deleted."""
+        siblings = [one for one in await self._beside(sync) if _source_of(one) == _source_of(sync)]
+        staying = [one for one in siblings if not one.metadata.deletion_timestamp]
+        return [state for one in staying if (state := await self.newest_state(one, discovery=discovery)) is not None]
+
     def list_syncs(self) -> list[Sync]:
         """Return every Sync that exists."""
         return list(self._syncs())

@@ -13,8 +13,10 @@ from gitops_ctl.kube.mapper import Discovery
 from gitops_ctl.sync.clusters import kubeconfig_of
 from gitops_ctl.sync.converge import Pass
 from gitops_ctl.sync.declared import identity_of, terms_of
+from gitops_ctl.sync.expiry import has_ttl
 from gitops_ctl.sync.listing import Listing
-from gitops_ctl.sync.model import DesiredState, Entry, Held, Seen
+from gitops_ctl.sync.model import DesiredState, Entry, Held, Mode, Seen, View
+from gitops_ctl.sync.order import WORKLOADS
 from gitops_ctl.sync.prune import (
     PROTECTED_NAMESPACES,
     PruneFacts,
@@ -63,8 +65,7 @@ async def prepare_removal(
 ) -> Removal:
     """Gather what decides about `found`, the entries that `state` does not declare."""
     sync, listing, discovery = context.sync, context.listing, context.discovery
-    own = await listing.document_of(sync, discovery=discovery)
-    terms = terms_of(sync, own, is_from_git=listing.is_from_git(sync))
+    terms = terms_of(sync, await listing.document_of(sync, discovery=discovery), is_from_git=listing.is_from_git(sync))
     recorded = await listing.recorded_by_others(sync, going=found)
     is_local, going = kubeconfig_of(sync) is None, {entry.id for entry in found}
     syncs = {identity_of(one): one for one in listing.list_syncs()} if is_local else {}
@@ -97,11 +98,34 @@ async def prepare_removal(
         entries=entries,
         held=held,
         users={**others, **users},
+        moved={} if "InUse" in terms.spec.skipped else await _find_moved(context, going),
         consent_commit=terms.consent_commit,
         delay_s=terms.delay_s,
         now_s=clock.boot_s(),
         overdue_s=clock.wall().timestamp() - to_seconds(sync.spec.timeout),
     )
+
+
+async def _find_moved(context: PruneContext, going: Collection[ObjectId]) -> dict[ObjectId, str]:
+    """Return the workloads that may have been renamed into another Sync, which has not created their successor yet."""
+    workloads = [item for item in going if item.group_kind in WORKLOADS]
+    if not workloads or context.sync.metadata.deletion_timestamp:
+        return {}
+    namespaces = {item.namespace for item in workloads}
+    asked = [
+        Entry(item, desired.gvk.version)
+        for state in await context.listing.collect_sibling_states(context.sync, discovery=context.discovery)
+        for item, desired in state.objects.items()
+        if item.group_kind in WORKLOADS and item.namespace in namespaces
+        if desired.mode is not Mode.IGNORE and not has_ttl(desired)
+    ]
+    found = await context.remover.read(entry for entry in asked if not isinstance(context.see(entry), View))
+    absent = {item.namespace: item for item in sorted(found) if found[item] is None}
+    return {
+        item: f"{absent[item.namespace]} of another Sync may replace it and is not there yet"
+        for item in workloads
+        if item.namespace in absent
+    }
 
 
 async def prune(world: World, context: PruneContext, run: Pass) -> Pruned:

@@ -46,6 +46,7 @@ class Removal:
         entries: its whole inventory.
         held: the objects of `state` that are not applied.
         users: manifests outside the Sync that may use its objects.
+        moved: objects whose possible successor another Sync has not created yet, with the reason.
         consent_commit: commit of the consent in `spec`.
         delay_s: how long no document of the set must have been there, counted up to `now_s` on the boot clock.
         overdue_s: a deletion that was requested before this wall-clock time has exceeded `spec.timeout`.
@@ -62,6 +63,7 @@ class Removal:
     entries: Mapping[ObjectId, Entry] = field(default_factory=dict)
     held: Collection[Held] = ()
     users: Mapping[ObjectId, JsonObject] = field(default_factory=dict)
+    moved: Mapping[ObjectId, str] = field(default_factory=dict)
     consent_commit: str = ""
     delay_s: float = 0.0
     now_s: float = 0.0
@@ -184,7 +186,9 @@ async def _find_blockers(removal: Removal, fates: Survivors) -> Blockers:
         await blockers.block_used_in_cluster(known={*leaving, *applied, *unsettled})
     going = [item.entry for item in fates.doomed]
     reasons = await find_replaced(going, held=removal.held, state=state, entries=entries, remover=removal.remover)
-    await blockers.block_replaced(reasons)
+    await blockers.block_replaced(reasons, Delay.WAITING)
+    # The Sync stays Ready meanwhile, because the other one may depend on it.
+    await blockers.block_replaced(removal.moved, Delay.DRAINING)
     for item in sorted(unsettled) if checks_use else ():
         await blockers.block_needs(entries[item], Delay.WAITING, state="is held" if item in held else "cannot be read")
     return blockers

@@ -8,6 +8,7 @@ import pytest
 from tests.cluster.test_sync_prune_safeguards import (
     APPS,
     PRUNE,
+    TOO_MUCH,
     deployment,
     files,
     is_intact,
@@ -15,7 +16,7 @@ from tests.cluster.test_sync_prune_safeguards import (
     start,
     until_gone,
 )
-from tests.support.sync_cluster import Bench, sync_site, until
+from tests.support.sync_cluster import Bench, document, sync_site, until
 
 __all__ = ["sync_site"]
 
@@ -75,3 +76,18 @@ async def test_waiting_for_a_consent_does_not_use_up_the_time_that_pods_have_to_
     await site.restart()
     assert f"ConfigMap/{site.namespace}/settings" in (await site.until_reason("PruneBlocked"))["message"]
     assert "gitops-ctl.dev/owner" in (await site.get("configmaps", "settings"))["metadata"]["labels"]
+
+
+async def test_a_workload_renamed_into_another_sync_stays_until_its_successor_exists(site: Bench) -> None:
+    anchors = {f"{name}/anchor.yaml": site.config_map(name) for name in ("one", "two")}
+    site.push({**anchors, "one/web.yaml": document(deployment("old"))})
+    await site.sync("one", path="one", prune=PRUNE, targetNamespace=site.namespace)
+    await site.sync("two", path="two", targetNamespace=site.namespace, dependsOn=["one"])
+    await site.until_ready("two")
+    commit = site.push({"two/web.yaml": document(deployment("new", resources=TOO_MUCH))}, delete=["one/web.yaml"])
+    await site.until_ready("one", commit=commit)
+    await site.until_reason("ObjectsHeld", name="two")
+    assert await is_intact(site, "deployments", "old", **APPS)
+    await site.until_ready("two", commit=site.push({"two/web.yaml": document(deployment("new"))}))
+    await site.request(name="one")
+    await until_gone(site, "deployments", "old", **APPS)
