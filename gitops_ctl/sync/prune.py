@@ -302,7 +302,9 @@ class Guarded:
     consented: bool = False
 
 
-def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: PruneSpec) -> Guarded:
+def guard(
+    doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: PruneSpec, ends_sync: bool = False
+) -> Guarded:
     """Judge a set by its size.
 
     Args:
@@ -310,6 +312,7 @@ def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: Pru
         remaining: documents that the unit still has.
         total: entries of the inventory; those that came after the first of the documents went are not counted.
         spec: limits and consent.
+        ends_sync: the whole Sync is being deleted.
     """
     digest = set_digest(doomed)
     if not doomed:
@@ -317,7 +320,7 @@ def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: Pru
     total = max(len(doomed), min(total, *(item.entry.prune_base or total for item in doomed)))
     reason = ""
     if remaining == 0 and not spec.allow_empty:
-        reason = "no document is left"
+        reason = "the Sync is being deleted, so no document is left" if ends_sync else "no document is left"
     elif len(doomed) > SMALL_SET and len(doomed) * 100 > spec.max_percent * total:
         reason = f"{len(doomed)} of {total} objects is more than spec.prune.maxPercent ({spec.max_percent})"
     if not reason:
@@ -325,7 +328,7 @@ def guard(doomed: tuple[Deletion, ...], *, remaining: int, total: int, spec: Pru
     if spec.consent == digest:
         return Guarded(digest, consented=True)
     names = listed([str(item.entry.id) for item in sorted(doomed, key=lambda one: one.entry.id)])
-    return Guarded(digest, f"{reason}; it would delete {names}. {ask_consent(digest)}")
+    return Guarded(digest, f"{reason}; it would delete {names}. {ask_consent(digest, ends_sync=ends_sync)}")
 
 
 def describe_losses(losses: Mapping[ObjectId, str]) -> str:
@@ -335,9 +338,10 @@ def describe_losses(losses: Mapping[ObjectId, str]) -> str:
     )
 
 
-def ask_consent(digest: str) -> str:
+def ask_consent(digest: str, *, ends_sync: bool) -> str:
     """Tell the user how to allow or avoid the deletion of a set."""
+    remedy = "set deletionPolicy to Orphan" if ends_sync else "bring their documents back"
     return (
         f"To allow exactly this set, commit gitops-ctl.dev/allow-prune: {digest} on the Sync; "
-        "to keep the objects, bring their documents back"
+        f"to keep the objects, {remedy}"
     )

@@ -161,7 +161,9 @@ async def plan_removal(removal: Removal, found: Collection[Entry], *, memory: Me
     if risky and (size.consented or is_covered or removal.spec.consent in (size.digest, data.digest)):
         data = replace(data, consented=True)
     elif risky:
-        data = replace(data, message=f"{describe_losses(losses)}. {ask_consent(data.digest)}")
+        data = replace(
+            data, message=f"{describe_losses(losses)}. {ask_consent(data.digest, ends_sync=removal.facts.ends_sync)}"
+        )
         await blockers.block(losses, Blocker(Delay.WAITING, "its deletion needs a consent"))
     return RemovalPlan(fates, blockers, size, data, losses)
 
@@ -300,7 +302,7 @@ def _describe_wait(view: View) -> str:
     return (
         f"it is being deleted and waits for the finalizers {listed(finalizers)}"
         if finalizers
-        else "it is being deleted"
+        else "it is being deleted; `kubectl describe` shows what it waits for"
     )
 
 
@@ -317,7 +319,13 @@ def _judge(removal: Removal, found: Survivors, *, entries: Collection[Entry], me
     keeps every entry until the whole set was deleted: what is left and what is gone already give the consented digest.
     """
     remaining = len(removal.state.lists - removal.state.hidden)
-    judged = guard(found.doomed, remaining=remaining, total=len(removal.entries), spec=removal.spec)
+    judged = guard(
+        found.doomed,
+        remaining=remaining,
+        total=len(removal.entries),
+        spec=removal.spec,
+        ends_sync=removal.facts.ends_sync,
+    )
     if found.doomed and _named(found.doomed) <= memory.permitted:
         return Guarded(judged.digest, consented=judged.consented)
     if judged.message and removal.spec.consent:

@@ -74,7 +74,9 @@ async def test_waiting_for_a_consent_does_not_use_up_the_time_that_pods_have_to_
     due = datetime.fromisoformat(deleted["metadata"]["deletionTimestamp"]) + timedelta(seconds=1)
     await until(lambda: site.admin.clock.wall() > due, what="spec.timeout has passed")
     await site.restart()
-    assert f"ConfigMap/{site.namespace}/settings" in (await site.until_reason("PruneBlocked"))["message"]
+    message = (await site.until_reason("PruneBlocked"))["message"]
+    assert f"ConfigMap/{site.namespace}/settings" in message
+    assert "Orphan" in message
     assert "gitops-ctl.dev/owner" in (await site.get("configmaps", "settings"))["metadata"]["labels"]
 
 
