@@ -56,11 +56,9 @@ async def test_status_says_which_commit_is_refused_why_and_by_which_rule(world: 
     assert done.code == 1
     lines = done.out.splitlines()
     start = lines.index(f"GitSource/{world.namespace}/network: refused commit {commit[:12]}")
-    assert lines[start + 1 : start + 4] == [
-        "  reason: PathNotAuthorised",
-        "  path:   site/base.yaml",
-        "  verb:   edit",
-    ]
+    facts = dict(line.split(maxsplit=1) for line in lines[start + 1 : start + 6])
+    assert facts.pop("key:").startswith("SHA256:")
+    assert facts == {"reason:": "PathNotAuthorised", "person:": AUTHOR, "path:": "site/base.yaml", "verb:": "edit"}
     item = (await desk("status", "-o", "json")).json["items"][0]
     assert item["rejected"]["commit"] == commit
     assert item["revision"] == world.root

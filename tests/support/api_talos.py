@@ -160,6 +160,7 @@ def _observed() -> dict[str, Any]:
             "configWrittenAt": MOMENT,
             "oldestAgentStart": MOMENT,
             "lagging": ["cilium-x2f5d"],
+            "dependentFeatures": ["bpf.masquerade"],
             "overrides": [{"object": "kube-system/canary", "value": "true", "nodes": ["w-1"]}],
             "version": "1.18.3",
             "serviceHost": "localhost",

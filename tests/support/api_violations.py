@@ -84,7 +84,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         targetNamespace="net",
         kubeConfigSecretRef={"name": "far", "key": "kubeconfig"},
         interval="1m",
-        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True, "delay": "15m"},
+        prune={"enabled": True, "maxPercent": 50, "allowEmpty": True, "delay": "15m", "skipSafeguards": ["InUse"]},
         deletionPolicy="Delete",
         drift="Report",
         onDocumentError="HoldUnit",
@@ -113,6 +113,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         pruneDisabled=True,
         pruneBase=40,
         ignored=True,
+        failed=True,
         file="a.yaml",
         line=1,
     )
@@ -143,6 +144,7 @@ def _source_status() -> dict[str, Any]:
             "policyDigest": DIGEST,
             "keySetDigest": DIGEST,
             "root": COMMIT,
+            "policyPath": ".gitops-ctl/trust.yaml",
             "usedPin": OTHER_COMMIT,
             "verifierVersion": "1",
             "at": MOMENT,
@@ -151,6 +153,8 @@ def _source_status() -> dict[str, Any]:
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
         "rejected": {
             "commit": COMMIT,
+            "person": "network-author",
+            "key": "SHA256:" + "A" * 43,
             "reason": "Unsigned",
             "path": "a.yaml",
             "verb": "edit",

@@ -159,7 +159,7 @@ def test_a_password_ends_where_its_line_ends(tmp_path: Path) -> None:
         ({"namespace": ""}, "no namespace is named"),
         ({"image": "gitops-ctl:1", "no_install": True}, "--image and --no-install exclude each other"),
         ({"image": "https://registry.example.net/gitops-ctl"}, "--image is no name of an image"),
-        ({"path": "./site"}, "is no path of a folder"),
+        ({"path": "../site"}, "is no path of a folder"),
         ({"username": "a"}, "--username and --password-file belong together"),
         ({"password_file": Path("/dev/null")}, "--username and --password-file belong together"),
         (
