@@ -50,9 +50,14 @@ PLANE_FOLDERS = {"target_world": "target-plane", "managed": "manager-plane"}
 """The folders of their control planes."""
 NOT_BESIDE_EACH_OTHER = {
     "nodes of devices": "tests/cluster/test_device_topology.py tests/cluster/test_device_workers.py "
-    "tests/cluster/test_rollout_admission.py tests/cluster/test_rollout_room.py",
+    "tests/cluster/test_rollout_admission.py tests/cluster/test_rollout_room.py "
+    "tests/cluster/test_crds.py tests/cluster/test_rollout_kinds.py",
 }
-"""Files that install rules for Nodes on the shared control plane: such rules know no namespace, and would judge the others' Nodes."""
+"""Files that would disturb each other on the shared control plane.
+
+Rules for Nodes know no namespace, and would judge the others' Nodes.  The device and rollout controllers watch every namespace,
+and would put finalizers on the objects that the schema tests create and delete under one name.
+"""
 LONGEST = (
     *("tests/cluster/test_switch_executor_with_worker.py", "tests/cluster/test_switch_worker_acts.py"),
     *(
