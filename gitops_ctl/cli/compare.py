@@ -44,6 +44,7 @@ from gitops_ctl.sync.holding import judged
 from gitops_ctl.sync.listing import Listing
 from gitops_ctl.sync.model import UNSEEN, Apply, Desired, DesiredState, Entry, Held, Mode, OwnerId, Seen, Why
 from gitops_ctl.sync.outage import require_server
+from gitops_ctl.sync.preview import preview_same_version
 from gitops_ctl.sync.prune import candidates, explain_stop
 from gitops_ctl.sync.pruning import PruneContext, prepare_removal
 from gitops_ctl.sync.removal import RemovalPlan, plan_removal
@@ -183,8 +184,12 @@ class _Comparing:
 
     async def _answered(self, desired: Desired, live: JsonObject | None, path: str) -> Item:
         """The item by the server's answer to a dry run."""
+        client, account = self._question.cluster.client, self._question.account
         try:
-            return compared_item(desired, live, await self._preview(desired, path))
+            live, wanted = await preview_same_version(
+                live, read=lambda: client.find(path, account=account), preview=lambda: self._preview(desired, path)
+            )
+            return compared_item(desired, live, wanted)
         except FieldConflict as error:
             return _conflict(desired, error)
         except ServerRefused as error:

@@ -13,7 +13,7 @@ from gitops_ctl.sync.drift import Heat
 from gitops_ctl.sync.holding import with_names
 from gitops_ctl.sync.model import Desired, Seen, Unseen
 from gitops_ctl.sync.plan import Drift
-from gitops_ctl.sync.preview import ApplyPreview
+from gitops_ctl.sync.preview import ApplyPreview, preview_same_version
 from gitops_ctl.sync.remove import Remover
 from gitops_ctl.sync.summarise import Drifted
 from gitops_ctl.sync.unit import Memory
@@ -62,7 +62,11 @@ async def dry_run(desired: Desired, *, target: Target) -> tuple[JsonObject | Non
     live = await target.client.find(path, account=target.account)
     filled = with_names(desired, live=live)
     preview = ApplyPreview(target.client, path, target.account, may_take=True)
-    return live, await preview.apply(filled.body(), force=True)
+    return await preview_same_version(
+        live,
+        read=lambda: target.client.find(path, account=target.account),
+        preview=lambda: preview.apply(filled.body(), force=True),
+    )
 
 
 def compared(live: JsonObject, wanted: JsonObject) -> tuple[Difference, ...]:

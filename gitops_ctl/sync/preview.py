@@ -1,18 +1,21 @@
 """Server-side dry runs that answer as the apply of a Sync would; shared by the Sync, its drift report and `diff`."""
 
-from collections.abc import Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER
-from gitops_ctl.core.jsonvalue import JsonObject, object_at
+from gitops_ctl.core.jsonvalue import JsonObject, object_at, text_at
 from gitops_ctl.documents.pointer import pointer_of
 from gitops_ctl.kube.answers import ServerRefused
 from gitops_ctl.kube.transport import KubeClient
-from gitops_ctl.sync.diff import is_same
+from gitops_ctl.sync.diff import is_same, is_unchanged
 from gitops_ctl.sync.fieldpath import find_values
 from gitops_ctl.sync.nulls import send_with_accepted_nulls
 from gitops_ctl.sync.takeover import predict_takeover
 from gitops_ctl.sync.unions import MemberPath, find_leftovers, replace_at, switch_union
+
+_REREADS: Final = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,6 +97,29 @@ class ApplyPreview:
             )
 
         return await send_with_accepted_nulls(send, body)
+
+
+async def preview_same_version(
+    live: JsonObject | None,
+    *,
+    read: Callable[[], Awaitable[JsonObject | None]],
+    preview: Callable[[], Awaitable[JsonObject]],
+) -> tuple[JsonObject | None, JsonObject]:
+    """Return the live object and a dry run on that same version of it.
+
+    What a controller writes between the read and the dry run would otherwise count as a change that the apply makes.
+    """
+    wanted = await preview()
+    for _ in range(_REREADS):
+        if live is None or _get_version(live) == _get_version(wanted) or is_unchanged(live, wanted):
+            break
+        live = await read()
+        wanted = await preview()
+    return live, wanted
+
+
+def _get_version(tree: JsonObject) -> str:
+    return text_at(tree, "metadata", "resourceVersion")
 
 
 def _is_kept(field: str, live: JsonObject, wanted: JsonObject) -> bool:

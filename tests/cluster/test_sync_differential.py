@@ -12,6 +12,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.cli import compare
 from gitops_ctl.cli.comparison import Action
 from gitops_ctl.cli.connection import Target
 from gitops_ctl.cli.diff import Wish, compared_by
@@ -127,3 +128,18 @@ async def test_the_sync_and_diff_agree_with_kubectl(site: Bench, control_plane: 
         assert await twins.ask_diff() == set()
     finally:
         await site.admin.delete(definition)
+
+
+async def test_a_write_between_the_read_and_the_dry_run_is_no_difference(site, control_plane, monkeypatch):
+    twins = Twins(site, control_plane, [{"apiVersion": "v1", "kind": "ConfigMap", "data": {"a": "1"}}] * 2)
+    twins.push()
+    await twins.apply_both()
+    preview_apply = compare.preview_apply
+
+    async def annotate_first(action, *, path, target):
+        patch = {"metadata": {"annotations": {"example.net/revision": "2"}}}
+        await site.admin.patch_merge(path, patch, manager="controller")
+        return await preview_apply(action, path=path, target=target)
+
+    monkeypatch.setattr(compare, "preview_apply", annotate_first)
+    assert await twins.ask_diff() == set()
