@@ -33,7 +33,7 @@ class DocumentSet:
         problems: errors, in reading order.
         warnings: warnings, in reading order.
         hidden: files that are left out by `.gitops-ctlignore`, by path.
-        hidden_ids: the objects that these files and `unrendered` declare: kept, never pruned for being hidden (gitops.md, section 5.1).
+        hidden_ids: the objects that these files and `unrendered` declare: kept, never pruned for being hidden.
         hidden_broken: hidden files of which not every document could be read, so that they may declare more.
         git_only: trust policies and consents; checked, never applied.
         twins: further documents of an identity in other files; errors, unless each is of another Sync.
