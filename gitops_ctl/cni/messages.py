@@ -7,19 +7,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.cni.model import (
-    Cluster,
-    ClusterObservation,
-    Lock,
-    MachineProgress,
-    Mode,
-    ObservedCilium,
-    Operation,
-    Problem,
-    RollOutCounts,
-    StatusMessage,
-    Timer,
-)
+from gitops_ctl.cni.model import Cluster, Lock, MachineProgress, Mode, Operation, StatusMessage, Timer
+from gitops_ctl.cni.observed import ClusterObservation, ObservedCilium, Problem, RollOutCounts
 from gitops_ctl.cni.plan.mode import Replacement, format_live_value, is_configured_for, parse_replacement
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.timestamps import to_rfc3339

@@ -20,14 +20,13 @@ from gitops_ctl.cni.model import (
     KIND,
     Cluster,
     ClusterAuthorization,
-    ClusterObservation,
     ClusterRecord,
     Machine,
     Operation,
     OperationState,
     Phase,
-    Problem,
 )
+from gitops_ctl.cni.observed import ClusterObservation, Problem
 from gitops_ctl.cni.plan.operation import MigrationDecision, MigrationInputs, plan
 from gitops_ctl.cni.plan.pending import build_machine_report
 from gitops_ctl.cni.proposals import (

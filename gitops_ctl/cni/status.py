@@ -18,9 +18,9 @@ from gitops_ctl.cni.model import (
     Operation,
     OperationState,
     Phase,
-    Problem,
     WorkerRequest,
 )
+from gitops_ctl.cni.observed import Problem
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339

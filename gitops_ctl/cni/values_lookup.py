@@ -12,7 +12,8 @@ from typing import Final
 from gitops_ctl.api.names import GROUP, ICHOR_GROUP, VERSION
 from gitops_ctl.cni.authorization import CONSENT
 from gitops_ctl.cni.messages import ValuesStatus, needs_roll_out, prism_port
-from gitops_ctl.cni.model import Cluster, ClusterAuthorization, ClusterObservation, Operation, Phase
+from gitops_ctl.cni.model import Cluster, ClusterAuthorization, Operation, Phase
+from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.proposals import build_cleanup_proposal, build_values_proposal, needs_cleanup
 from gitops_ctl.cni.values.locate import DesiredValues, Origin, ValuesLocator, ValuesPlan, ValuesRefused, plan_values
 from gitops_ctl.core.errors import GitopsError, NotFound, Refused

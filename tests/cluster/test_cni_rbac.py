@@ -9,7 +9,8 @@ from typing import Any
 import pytest
 
 from gitops_ctl.cni.messages import ValuesStatus
-from gitops_ctl.cni.model import Cluster, ClusterObservation, Operation
+from gitops_ctl.cni.model import Cluster, Operation
+from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.values_lookup import ValuesLookup
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError

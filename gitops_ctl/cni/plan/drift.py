@@ -7,7 +7,8 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.cni.model import Cluster, Drift, Machine, Mode, ObservedCilium, Operation
+from gitops_ctl.cni.model import Cluster, Drift, Machine, Mode, Operation
+from gitops_ctl.cni.observed import ObservedCilium
 from gitops_ctl.cni.plan.mode import format_live_value, is_configured_for
 from gitops_ctl.cni.plan.start import is_mode_reached, newest_operation
 from gitops_ctl.core.conditions import format_list

@@ -10,7 +10,8 @@ from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.cni.model import Baseline, Cluster, ClusterObservation, Mode, ObservedCilium, ObservedKubeProxy
+from gitops_ctl.cni.model import Baseline, Cluster, Mode
+from gitops_ctl.cni.observed import ClusterObservation, ObservedCilium, ObservedKubeProxy
 
 RESTART: Final = "kubectl -n kube-system rollout restart daemonset/cilium"
 

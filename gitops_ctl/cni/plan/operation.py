@@ -23,11 +23,11 @@ from gitops_ctl.cni.model import (
     OperationControls,
     OperationState,
     Phase,
-    Problem,
     StatusMessage,
     Timer,
     WorkerRequest,
 )
+from gitops_ctl.cni.observed import Problem
 from gitops_ctl.cni.plan import lock
 from gitops_ctl.cni.plan.drift import detect_drift
 from gitops_ctl.cni.plan.mode import next_baseline

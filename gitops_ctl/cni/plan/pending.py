@@ -7,7 +7,8 @@ bypasses every check of the migration.
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.cni.model import Cluster, Machine, PendingChange
+from gitops_ctl.cni.model import Cluster, Machine
+from gitops_ctl.cni.observed import PendingChange
 from gitops_ctl.cni.plan.start import is_pending
 from gitops_ctl.core.conditions import Condition, format_list
 

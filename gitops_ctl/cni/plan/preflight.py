@@ -8,7 +8,8 @@ from typing import Final
 
 from gitops_ctl.cni.cilium_features import describe_blocking
 from gitops_ctl.cni.messages import prism_port
-from gitops_ctl.cni.model import Cluster, ClusterObservation, Machine, Mode, ObservedMachine, Problem
+from gitops_ctl.cni.model import Cluster, Machine, Mode
+from gitops_ctl.cni.observed import ClusterObservation, ObservedMachine, Problem
 from gitops_ctl.cni.plan.mode import (
     Replacement,
     check_cilium,

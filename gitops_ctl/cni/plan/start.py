@@ -10,15 +10,8 @@ Timestamps cannot decide this, because the time at which a commit was first seen
 
 from collections.abc import Iterable, Sequence
 
-from gitops_ctl.cni.model import (
-    Cluster,
-    ClusterAuthorization,
-    ConsentCommit,
-    ConsumedConsent,
-    Operation,
-    Phase,
-    Problem,
-)
+from gitops_ctl.cni.model import Cluster, ClusterAuthorization, ConsentCommit, ConsumedConsent, Operation, Phase
+from gitops_ctl.cni.observed import Problem
 
 NOT_FROM_GIT = "NotFromGit"
 _BROKEN = "LockBroken"

@@ -15,7 +15,6 @@ from gitops_ctl.cni.model import (
     Action,
     Cluster,
     ClusterAuthorization,
-    ClusterObservation,
     Machine,
     MachineProgress,
     Mode,
@@ -26,6 +25,7 @@ from gitops_ctl.cni.model import (
     WorkerRequest,
     parse_request_number,
 )
+from gitops_ctl.cni.observed import ClusterObservation
 
 MINUTE_S: Final = 60.0
 AWAIT_S: Final = 24 * 3600.0

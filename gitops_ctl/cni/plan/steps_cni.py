@@ -1,7 +1,8 @@
 """Read-only steps: the preflight, and waiting for the CNI's owner to reconfigure Cilium."""
 
 from gitops_ctl.cni import messages
-from gitops_ctl.cni.model import ClusterObservation, Mode, StatusMessage
+from gitops_ctl.cni.model import Mode, StatusMessage
+from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.plan.mode import check_cilium, check_kube_proxy, is_configured_for
 from gitops_ctl.cni.plan.preflight import check_features, is_done_already, run_preflight_checks
 from gitops_ctl.cni.plan.step import (

@@ -12,16 +12,15 @@ from dataclasses import dataclass, field, replace
 
 from gitops_ctl.cni.model import (
     Action,
-    ClusterObservation,
     Machine,
     MachinePhase,
     MachineProgress,
     Mode,
-    ObservedMachine,
     Receipt,
     RequestResult,
     WorkerRequest,
 )
+from gitops_ctl.cni.observed import ClusterObservation, ObservedMachine
 from gitops_ctl.cni.plan.preflight import check_machine, unreachable_problem
 from gitops_ctl.cni.plan.step import (
     MINUTE_S,

@@ -3,7 +3,8 @@
 from dataclasses import replace
 
 from gitops_ctl.cni import messages
-from gitops_ctl.cni.model import Action, ClusterObservation, MachinePhase, Receipt, RequestResult, WorkerRequest
+from gitops_ctl.cni.model import Action, MachinePhase, Receipt, RequestResult, WorkerRequest
+from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.plan.mode import check_cilium, check_kube_proxy, is_proxy_gone
 from gitops_ctl.cni.plan.preflight import check_holds
 from gitops_ctl.cni.plan.step import (

@@ -5,7 +5,8 @@ from dataclasses import replace
 import pytest
 
 from gitops_ctl.cni.messages import ValuesStatus, describe_awaiting, describe_success
-from gitops_ctl.cni.model import ClusterObservation, Mode, ObservedCilium, ObservedMachine
+from gitops_ctl.cni.model import Mode
+from gitops_ctl.cni.observed import ClusterObservation, ObservedCilium, ObservedMachine
 from tests.support.cni.plan_harness import BEGIN, make_bench
 
 PLACE = ValuesStatus("https://git.example.net/network, sites/north/cni.yaml /kubeProxyReplacement")

@@ -8,7 +8,8 @@ import pytest
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.talos.kinds import TalosOperation
 from gitops_ctl.cni.decode import parse_operation, parse_operation_state
-from gitops_ctl.cni.model import OperationControls, RollOutCounts, parse_request_number
+from gitops_ctl.cni.model import OperationControls, parse_request_number
+from gitops_ctl.cni.observed import RollOutCounts
 from gitops_ctl.cni.status import build_conditions, build_operation_status, strip_worker_fields
 from gitops_ctl.cni.worker.operation_store import retained_request_ids
 from tests.support.cni.plan_harness import BEGIN, make_bench

@@ -24,7 +24,8 @@ from gitops_ctl.api.names import (
 from gitops_ctl.cni.authorization import CONSENT
 from gitops_ctl.cni.controller import CniController, CniOptions
 from gitops_ctl.cni.messages import ValuesStatus
-from gitops_ctl.cni.model import Cluster, ClusterAuthorization, ClusterObservation, Mode, Operation, Phase
+from gitops_ctl.cni.model import Cluster, ClusterAuthorization, Mode, Operation, Phase
+from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.proposals import build_cleanup_proposal, build_values_proposal, needs_cleanup
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName

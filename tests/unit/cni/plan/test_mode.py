@@ -5,17 +5,8 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from gitops_ctl.cni.model import (
-    Baseline,
-    Cluster,
-    ClusterObservation,
-    ClusterRecord,
-    Mode,
-    ObservedCilium,
-    ObservedKubeProxy,
-    Override,
-    RollOutCounts,
-)
+from gitops_ctl.cni.model import Baseline, Cluster, ClusterRecord, Mode
+from gitops_ctl.cni.observed import ClusterObservation, ObservedCilium, ObservedKubeProxy, Override, RollOutCounts
 from gitops_ctl.cni.plan.mode import (
     Replacement,
     check_cilium,

@@ -2,7 +2,8 @@
 
 import pytest
 
-from gitops_ctl.cni.model import Cluster, ClusterRecord, Machine, Mode, PendingChange
+from gitops_ctl.cni.model import Cluster, ClusterRecord, Machine, Mode
+from gitops_ctl.cni.observed import PendingChange
 from gitops_ctl.cni.plan.pending import build_machine_report
 from gitops_ctl.core.ids import NamespacedName
 
