@@ -3,44 +3,30 @@
 import asyncio
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, replace
-from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import msgspec
 
-from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
-from gitops_ctl.api.cisco.network_controller import NetworkController
-from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
-from gitops_ctl.app.crds import require_crd
-from gitops_ctl.app.fleet_view import ManagedFleet
-from gitops_ctl.app.iosxe_inventory import TopologyInventory
 from gitops_ctl.app.lifecycle import Runnable
+from gitops_ctl.app.on_demand import run_together
+from gitops_ctl.app.optional_domains import OptionalDomains, prepare_domains
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.app.rendering import ManagerRendering, RenderDependencies, RenderOptions
 from gitops_ctl.app.revision_reader import RevisionReader
-from gitops_ctl.cni.controller import CniController, CniOptions
-from gitops_ctl.cni.values_lookup import ValuesLookup
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.fleet.policy.evaluate import FleetPolicy
 from gitops_ctl.forge.http import HttpxClient
 from gitops_ctl.git.clones.cache import CloneCache
 from gitops_ctl.git.remote.transport import ChildTransport
-from gitops_ctl.iosxe.controller import ConfigController
-from gitops_ctl.iosxe.dependencies import ConfigDependencies
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
+from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import InformerTiming
-from gitops_ctl.managed_topology.controller import ManagedTopologyController
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
 from gitops_ctl.proposal.branch import ProposalGit
 from gitops_ctl.proposal.controller import ProposalController, ProposalOptions
-from gitops_ctl.rollout.controller import RolloutController, RolloutOptions
-from gitops_ctl.rollout.ledger.bootstrap import bind_policy
-from gitops_ctl.rollout.reconciler import RolloutIntervals
-from gitops_ctl.scheduling.controller import SchedulingController
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
 from gitops_ctl.source.checks.sandbox import CheckSandbox
@@ -48,9 +34,6 @@ from gitops_ctl.source.controller import GitSourceController, GitSourceOptions
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevisions
-
-if TYPE_CHECKING:
-    from gitops_ctl.network.controller import NetworkControllerManager
 
 PULL_CHECK_MODULE = "gitops_ctl.cli.run.pull_check"
 
@@ -62,26 +45,19 @@ class Controllers:
     sources: GitSourceController
     syncs: SyncController
     proposals: ProposalController
-    cni: CniController
     checks: ChecksController
-    scheduling: SchedulingController | None
-    devices: ManagedTopologyController | None
-    rollouts: RolloutController | None
-    configs: ConfigController | None
-    network: "NetworkControllerManager | None"
+    domains: OptionalDomains
     http: HttpxClient
     rendering: ManagerRendering
 
     @property
     def enabled(self) -> tuple[Runnable, ...]:
         """All controllers that are enabled in this process."""
-        controllers = (self.sources, self.syncs, self.proposals, self.cni, self.checks)
-        chosen = (self.scheduling, self.devices, self.rollouts, self.configs, self.network)
-        return (*controllers, *(controller for controller in chosen if controller is not None))
+        return (self.sources, self.syncs, self.proposals, self.checks, *self.domains.enabled)
 
     def get_drain_ages(self) -> Mapping[str, float | None]:
         """Return the age of each queue's drain in seconds, or None where it is unknown."""
-        return {} if self.scheduling is None else self.scheduling.drains()
+        return self.domains.get_drain_ages()
 
 
 def build_controllers(  # noqa: PLR0913 - one parameter per setting
@@ -156,6 +132,16 @@ class _Builder:
         # Shared, because the GitSource and Sync controllers read the same files of the same revisions.
         self.documents = DocumentCache()
         self.reader = RevisionReader(self.documents, clones=self.clones)
+        self.shared = SharedDependencies(
+            self.client,
+            self.events,
+            self.require_leader,
+            self.namespace,
+            self.timing,
+            self.clones,
+            self.revisions,
+            self.reader,
+        )
         shared = RenderDependencies(
             self.client, self.revisions, self.reader, self.documents, self.clones.root / "remotes"
         )
@@ -173,22 +159,11 @@ class _Builder:
             sources=sources,
             syncs=syncs,
             proposals=self._build_proposals(),
-            cni=self._build_cni(),
             checks=self._build_checks(sources, syncs, scheduling or SchedulingOptions()),
-            scheduling=None if scheduling is None else self._build_scheduling(scheduling),
-            devices=(topology := None if devices is None else self._build_topology(devices)),
-            rollouts=None if topology is None else self._build_rollouts(topology, intervals or RolloutIntervals()),
-            configs=None if topology is None else self._build_configs(topology),
-            network=None if network is None else self._build_network(network),
+            domains=prepare_domains(self.shared, scheduling, devices, intervals or RolloutIntervals(), network),
             http=self.http,
             rendering=self.rendering,
         )
-
-    def _build_emitter(self, action: str) -> Callable[[JsonObject, EventKind, str, str], None]:
-        def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
-            self.events.emit(obj, type=kind, reason=reason, action=action, note=note)
-
-        return emit
 
     def _build_sources(self) -> GitSourceController:
         options = GitSourceOptions(
@@ -207,7 +182,7 @@ class _Builder:
 
     def _build_syncs(self) -> SyncController:
         options = SyncOptions(
-            emit=self._build_emitter("Sync"),
+            emit=self.shared.build_emitter("Sync"),
             require_leader=self.require_leader,
             draw=self.client.draw,
             render=self.rendering,
@@ -224,16 +199,6 @@ class _Builder:
         return ProposalController(
             self.client, git=self.git, clones=self.clones, events=self.events, http=self.http, options=options
         )
-
-    def _build_cni(self) -> CniController:
-        options = CniOptions(
-            emit=self._build_emitter("Switch"),
-            require_leader=self.require_leader,
-            namespace=self.namespace,
-            timing=self.timing,
-        )
-        lookup = ValuesLookup(self.client, revisions=self.revisions, clones=self.clones)
-        return CniController(self.client, revisions=self.revisions, read=self.reader, proposals=lookup, options=options)
 
     def _build_checks(
         self, sources: GitSourceController, syncs: SyncController, scheduling: SchedulingOptions
@@ -253,85 +218,6 @@ class _Builder:
             options=options,
         )
 
-    def _build_scheduling(self, options: SchedulingOptions) -> SchedulingController:
-        return SchedulingController(
-            self.client,
-            options=options,
-            emit=self._build_emitter("Schedule"),
-            require=self.require_leader,
-            timing=self.timing,
-        )
-
-    def _build_topology(self, options: ManagedTopologyOptions) -> ManagedTopologyController:
-        return ManagedTopologyController(
-            self.client,
-            bind=self._bind_fleet_policy,
-            options=options,
-            emit=self._build_emitter("Project"),
-            require=self.require_leader,
-            timing=self.timing,
-        )
-
-    async def _bind_fleet_policy(self, namespace: str, name: str) -> FleetPolicy:
-        """Return the fleet policy in a ConfigMap as the rollout ledger has bound it."""
-        return (await bind_policy(self.client, namespace=namespace, name=name)).record.policy
-
-    def _build_rollouts(self, topology: ManagedTopologyController, intervals: RolloutIntervals) -> RolloutController:
-        """Build the rollout controller, which shares the caches, policy and leadership of `topology`."""
-        options = RolloutOptions(
-            namespace=topology.options.namespace,
-            policy=topology.options.policy,
-            intervals=intervals,
-            emit=self._build_emitter("Roll"),
-            require_leader=topology.require_writable,
-            timing=topology.timing,
-        )
-        return RolloutController(
-            self.client,
-            revisions=self.revisions,
-            read=self.reader,
-            read_file=self.reader.read_file,
-            withdrawn=self.reader.is_withdrawn,
-            fleet_source=ManagedFleet(topology.caches, topology.options),
-            options=options,
-        )
-
-    def _build_configs(self, topology: ManagedTopologyController) -> ConfigController:
-        """Build the IOSXEConfig controller, and tell `topology` which Secrets its workers need."""
-        deps = ConfigDependencies(
-            client=self.client,
-            revisions=self.revisions,
-            read=self.reader,
-            inventory=TopologyInventory(topology.caches, topology.options),
-            emit=self._build_emitter("Grant"),
-            require_crd=partial(require_crd, self.client, IOSXEConfig),
-            namespace=self.namespace,
-        )
-        controller = ConfigController(deps, timing=topology.timing)
-        topology.caches.list_config_secrets = controller.list_secrets
-        controller.subscribe_to_secrets(topology.enqueue_workers)
-        return controller
-
-    def _build_network(self, options: NetworkOptions) -> "NetworkControllerManager":
-        # Imported lazily, so that a manager without network controllers stays as small as it is.
-        from gitops_ctl.app.adapters import ADAPTERS  # noqa: PLC0415
-        from gitops_ctl.network.controller import NetworkControllerManager  # noqa: PLC0415
-        from gitops_ctl.network.dependencies import NetworkDependencies  # noqa: PLC0415
-
-        async def require_crds() -> None:
-            for kind in (NetworkController, NetworkControllerConfig):
-                await require_crd(self.client, kind)
-
-        deps = NetworkDependencies(
-            client=self.client,
-            descriptors={item.descriptor.type: item.descriptor for item in ADAPTERS},
-            options=options,
-            emit=self._build_emitter("RunWorker"),
-            require_crds=require_crds,
-            namespace=self.namespace,
-        )
-        return NetworkControllerManager(deps, timing=self.timing)
-
 
 async def run_controllers(controllers: Controllers, *, until: Iterable["asyncio.Task[Any]"]) -> None:
     """Run all controllers until one of `until` ends, then let running reconciles finish.
@@ -339,19 +225,5 @@ async def run_controllers(controllers: Controllers, *, until: Iterable["asyncio.
     Cancelling this coroutine cancels the reconciles.
     """
     controllers.rendering.loop = asyncio.get_running_loop()
-    running = [
-        asyncio.create_task(controller.run(), name=type(controller).__name__) for controller in controllers.enabled
-    ]
     async with controllers.http:
-        try:
-            await asyncio.wait([*running, *until], return_when=asyncio.FIRST_COMPLETED)
-            for controller in controllers.enabled:
-                controller.stop()
-            await asyncio.wait(running)
-        finally:
-            for controller, task in zip(controllers.enabled, running, strict=True):
-                controller.stop()  # a cancelled reconcile can raise from its cleanup, and its worker would continue
-                task.cancel()
-            await asyncio.gather(*running, return_exceptions=True)
-    for task in running:
-        task.result()
+        await run_together(controllers.enabled, until=until)

@@ -1,12 +1,30 @@
-"""Check that the cluster's CRDs have every field of this release."""
+"""Check that the cluster's CRDs have every field of this release.
+
+The fields come from the shipped CRDs, because building them from the models would import every domain.
+"""
+
+from typing import Final
+
+import yaml
 
 from gitops_ctl.api.base import Model
-from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
+from gitops_ctl.api.names import CISCO_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.api.schemas.compat import require_fields
-from gitops_ctl.api.schemas.crd import build_crd
+from gitops_ctl.api.schemas.crd import get_custom_kind
+from gitops_ctl.api.schemas.manifests import find_manifest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, NotFound
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.kube.client import KubeClient
+
+REQUIRED_CRDS: Final = {
+    GROUP: ("gitsources", "syncs", "inventories", "proposals"),
+    ICHOR_GROUP: ("talosclusters", "talosmachines", "talosconfigpatches", "talosoperations"),
+    WORKER_GROUP: ("topologysources",),
+    CISCO_GROUP: ("ciscodevices",),
+    OPS_GROUP: ("iosxesoftwarerollouts", "iosxesoftwareupgrades"),
+}
+"""The plurals by group. Any newer CRD is optional, because `helm upgrade` does not install it."""
 
 
 async def require_crds(client: KubeClient) -> None:
@@ -18,9 +36,9 @@ async def require_crds(client: KubeClient) -> None:
         BlockedError: a CRD is missing.
         Refused: a CRD lacks a field.
     """
-    for kind in ALL_KINDS:
-        if kind not in OPTIONAL_KINDS:
-            await require_crd(client, kind)
+    for group, plurals in REQUIRED_CRDS.items():
+        for plural in plurals:
+            await _require_served(client, group, plural)
 
 
 async def require_crd(client: KubeClient, kind: type[Model]) -> None:
@@ -30,11 +48,22 @@ async def require_crd(client: KubeClient, kind: type[Model]) -> None:
         BlockedError: it is missing.
         Refused: it lacks a field.
     """
-    name = get_crd_name(kind)
+    names = get_custom_kind(kind)
+    await _require_served(client, names.group, names.plural)
+
+
+async def _require_served(client: KubeClient, group: str, plural: str) -> None:
+    name = f"{plural}.{group}"
     try:
         served = await client.get(f"/apis/apiextensions.k8s.io/v1/customresourcedefinitions/{name}")
     except NotFound as error:
         raise BlockedError(
             "the CRD is not installed", code=ErrorCode.CRD_OUTDATED, subject=f"CustomResourceDefinition/{name}"
         ) from error
-    require_fields(served, needed=build_crd(kind))
+    require_fields(served, needed=_load_shipped_crd(group, plural))
+
+
+def _load_shipped_crd(group: str, plural: str) -> JsonObject:
+    text = (find_manifest("crds") / f"{group}_{plural}.yaml").read_bytes()
+    crd: JsonObject = next(yaml.load_all(text, Loader=yaml.CSafeLoader))
+    return crd

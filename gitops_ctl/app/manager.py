@@ -14,9 +14,10 @@ from pathlib import Path
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
 from gitops_ctl.app.crds import require_crds
+from gitops_ctl.app.domain_metrics import measure_domains
 from gitops_ctl.app.leader import run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
-from gitops_ctl.app.metrics import MeasuredGit, build_refresher, measure_configs, measure_rollouts, measure_scheduling
+from gitops_ctl.app.metrics import MeasuredGit, build_refresher
 from gitops_ctl.app.rendering import RenderOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -29,7 +30,7 @@ from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeaseTiming
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.source.webhook import build_webhook_app
 from gitops_ctl.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
@@ -155,22 +156,9 @@ def _instrument(metrics: Metrics, controllers: Controllers, leader: LeaderElecto
         "gitsource": controllers.sources.queue,
         "sync": controllers.syncs.queue,
         "proposal": controllers.proposals.queue,
-        "taloscluster": controllers.cni.queue,
         "telling": controllers.checks.queue,
-        **(controllers.scheduling.queues if controllers.scheduling is not None else {}),
-        **(controllers.devices.queues if controllers.devices is not None else {}),
-        **({"iosxesoftwarerollout": controllers.rollouts.queue} if controllers.rollouts is not None else {}),
-        **({"iosxeconfig": controllers.configs.queue} if controllers.configs is not None else {}),
-        **(controllers.network.queues if controllers.network is not None else {}),
     }
     for name, queue in queues.items():
         metrics.controllers.instrument(name, queue)
     metrics.leading.labels(MANAGER_LEASE).set_function(leader.leading.is_set)
-    if controllers.devices is not None:
-        metrics.projections.read = controllers.devices.reconcile_counts
-    if controllers.scheduling is not None:
-        measure_scheduling(metrics, controllers.scheduling)
-    if controllers.rollouts is not None:
-        measure_rollouts(metrics, controllers.rollouts.reconciler)
-    if controllers.configs is not None:
-        measure_configs(metrics, controllers.configs)
+    measure_domains(metrics, controllers.domains)

@@ -4,19 +4,21 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from gitops_ctl.api.gitops.sync import SyncCounts
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.git.remote.push import PushRequest, PushResult
 from gitops_ctl.git.remote.transport import FetchRequest, FetchResult, RemoteTip
-from gitops_ctl.iosxe.controller import ConfigController
 from gitops_ctl.proposal.branch import ProposalGit
-from gitops_ctl.rollout.reconciler import RolloutReconciler
-from gitops_ctl.scheduling.controller import SchedulingController
 from gitops_ctl.sync.dependencies import SyncLister
 from gitops_ctl.telemetry.metrics import Metrics
+
+if TYPE_CHECKING:
+    from gitops_ctl.iosxe.controller import ConfigController
+    from gitops_ctl.rollout.reconciler import RolloutReconciler
+    from gitops_ctl.scheduling.controller import SchedulingController
 
 ResultT = TypeVar("ResultT")
 _STATES = tuple(SyncCounts.model_fields)
@@ -91,12 +93,12 @@ def _count_syncs(metrics: Metrics, syncs: SyncLister) -> None:
         metrics.objects.labels(state).set(objects[state])
 
 
-def measure_scheduling(metrics: Metrics, controller: SchedulingController) -> None:
+def measure_scheduling(metrics: Metrics, controller: "SchedulingController") -> None:
     """Export whether the installed Kueue version is unsupported."""
     metrics.kueue_unsupported.set_function(lambda: float(controller.is_kueue_unsupported))
 
 
-def measure_rollouts(metrics: Metrics, controller: RolloutReconciler) -> None:
+def measure_rollouts(metrics: Metrics, controller: "RolloutReconciler") -> None:
     """Export the counters of the rollout reconciler and the size of the ledger."""
     counts = controller.counts
     metrics.rollout_reconciles.read = lambda: counts.reconciles
@@ -106,7 +108,7 @@ def measure_rollouts(metrics: Metrics, controller: RolloutReconciler) -> None:
     metrics.ledger_bytes.set_function(lambda: controller.ledger_size.size)
 
 
-def measure_configs(metrics: Metrics, controller: ConfigController) -> None:
+def measure_configs(metrics: Metrics, controller: "ConfigController") -> None:
     """Export the numbers of IOSXEConfigs by phase and by the reason of their grant."""
     metrics.config_phases.read = controller.count_phases
     metrics.config_grants.read = controller.count_grants

@@ -27,11 +27,12 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_infor
 from gitops_ctl.rollout.cached import CachedRollout, get_owning_rollout, list_source_secrets, trim_rollout
 from gitops_ctl.rollout.evaluate.git_authorization import GitAuthorizer, RevocationCheck
 from gitops_ctl.rollout.fleet_view import FleetSource, FleetView
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy, bind_policy
 from gitops_ctl.rollout.plan.frozen import FrozenRollout
 from gitops_ctl.rollout.plan.sources import SourceSecret, is_source_secret, parse_source_secret
 from gitops_ctl.rollout.proposals.writer import ProposalWriter, ProposalWriterDependencies, ReadFile, get_rollout_key
-from gitops_ctl.rollout.reconciler import RolloutDependencies, RolloutIntervals, RolloutReconciler
+from gitops_ctl.rollout.reconciler import RolloutDependencies, RolloutReconciler
 from gitops_ctl.rollout.steps.dependencies import StepDependencies
 from gitops_ctl.rollout.steps.planning import PlanningDependencies
 from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments

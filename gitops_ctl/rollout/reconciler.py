@@ -24,6 +24,7 @@ from gitops_ctl.rollout.evaluate.authorization import GitBlock, RolloutAuthoriza
 from gitops_ctl.rollout.evaluate.control import evaluate_control
 from gitops_ctl.rollout.evaluate.status import RolloutPhase, RolloutProgress, TargetPhase, parse_target_progress
 from gitops_ctl.rollout.evaluate.upgrade_spec import UpgradePlan
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.rollout.ledger.lock import device_path
 from gitops_ctl.rollout.ledger.store import FIELD_MANAGER, LedgerSize
 from gitops_ctl.rollout.pipeline import ReconcileResult, RolloutPipeline
@@ -61,20 +62,6 @@ _WARNING_REASONS: Final = frozenset(
     }
 )
 """Ready reasons that need a user's action. Each emits one Warning Event."""
-
-
-@dataclass(frozen=True, slots=True)
-class RolloutIntervals:
-    """Maximum times between reconciles, in seconds. Watches also trigger them.
-
-    Attributes:
-        preflight_s: after this time, a plan is proposed for approval even if a preflight is missing.
-    """
-
-    resync_s: float = 10.0
-    planning_retry_s: float = 5.0
-    activation_recheck_s: float = 60.0
-    preflight_s: float = 3600.0
 
 
 @dataclass(frozen=True, slots=True)

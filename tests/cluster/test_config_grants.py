@@ -64,7 +64,7 @@ class Site:
             timing=TIMING,
             devices=options,
         )
-        rooms.devices.verify_admission = proven
+        rooms.domains.fleet.when_loaded(lambda fleet: setattr(fleet.devices, "verify_admission", proven))
         stopping = asyncio.Event()
         async with rooms.syncs, asyncio.TaskGroup() as tasks:
             sending = tasks.create_task(events.run())
@@ -138,7 +138,7 @@ async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_re
         await site.report(b, outcome=an_outcome("RolledBack"))
         await site.until_grant(c, state="Halted", reason="CommitFailed")
         metrics = Metrics()
-        measure_configs(metrics, site.harness.rooms.configs)
+        measure_configs(metrics, site.harness.rooms.domains.fleet.loaded.configs)
         assert b'gitops_ctl_iosxe_config_grants{reason="Completed"} 1.0' in metrics.render()
         assert b'gitops_ctl_iosxe_configs{phase="Pending"} 3.0' in metrics.render()
 

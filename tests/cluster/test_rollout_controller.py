@@ -25,8 +25,8 @@ from gitops_ctl.managed_topology import admission_check
 from gitops_ctl.managed_topology.controller import ManagedTopologyController
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.rollout.controller import RolloutController, RolloutOptions
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.rollout.ledger.bootstrap import bind_policy
-from gitops_ctl.rollout.reconciler import RolloutIntervals
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.cluster.control_plane import AuditLog, ControlPlaneHandle
 from tests.support.cluster.rbac import Permission, denied, needs_of, of_the_manager, rights_of, unused

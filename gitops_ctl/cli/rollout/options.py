@@ -6,7 +6,7 @@ from typing import Any, Final, TypeVar
 
 import click
 
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 
 R = TypeVar("R")
 _DEFAULTS: Final = RolloutIntervals()

@@ -19,7 +19,7 @@ from gitops_ctl.core.system.process import make_replica_identity
 from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.telemetry.logs import configure_logs
 

@@ -13,8 +13,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.documents.cel.errors import EvaluationError
 from gitops_ctl.documents.cel.expressions import (
-    EvaluationError,
     Expression,
     compile_condition,
     compile_expression,

@@ -132,7 +132,8 @@ def _escape(name: str) -> str:
 
 def _make_evaluator(_nothing: object) -> Callable[[_Request], list[bool | None]]:
     """Build the evaluator in the sandbox process, which is the only one to load the CEL engine."""
-    from gitops_ctl.documents.cel.expressions import EvaluationError, compile_condition  # noqa: PLC0415
+    from gitops_ctl.documents.cel.errors import EvaluationError  # noqa: PLC0415
+    from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415
 
     @cache
     def compile_rule(text: str) -> "Expression | None":

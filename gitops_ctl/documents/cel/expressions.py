@@ -18,6 +18,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.documents.cel.errors import EvaluationError
 
 MAX_EXPRESSION: Final = 16_384
 """Maximum characters in an expression; somewhat above the API server's limit."""
@@ -35,10 +36,6 @@ _NAMES: Final = re.compile(
 _JSON_TYPES: Final = frozenset({"BOOL", "DOUBLE", "DYN", "INT", "LIST", "MAP", "NULL", "STRING"})
 _MAX_LINE: Final = 300
 _STATUS: Final = re.compile(r"^[A-Z_]+: (?:ERROR: )?(?:<input>:)?")
-
-
-class EvaluationError(Exception):
-    """An expression could not be evaluated. The message is safe to display."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,7 +7,7 @@ from typing import Final
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.core.sandbox.function import Sandbox
-from gitops_ctl.documents.cel.expressions import EvaluationError, Expression, compile_condition
+from gitops_ctl.documents.cel.errors import EvaluationError
 
 DEADLINE_S: Final = 2.0
 
@@ -45,6 +45,9 @@ class HealthSandbox:
 
 
 def _make_evaluator(_nothing: object) -> Callable[[_Request], int | str | None]:
+    # Only the child needs the engine.
+    from gitops_ctl.documents.cel.expressions import Expression, compile_condition  # noqa: PLC0415
+
     compiled: dict[tuple[str, tuple[str, ...]], Expression] = {}
 
     def answer(request: _Request) -> int | str | None:

@@ -11,7 +11,7 @@ from gitops_ctl.api.gitops.sync import HealthCheck
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.documents.cel.expressions import EvaluationError, compile_condition
+from gitops_ctl.documents.cel.errors import EvaluationError
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.health.kstatus import OUTDATED, compute_health, is_status_outdated
 from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
@@ -92,6 +92,8 @@ def compile_checks(checks: Iterable[HealthCheck], *, namespace: str) -> HealthCh
 
 
 def _compile_check(item: HealthCheck, *, number: int) -> CompiledHealthCheck:
+    from gitops_ctl.documents.cel.expressions import compile_condition  # noqa: PLC0415 - keeps the idle manager small
+
     for field_name in ("in_progress", "failed", "current"):
         text = getattr(item, field_name)
         try:

@@ -2,7 +2,6 @@
 
 from collections.abc import Collection, Mapping
 
-from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import get_list, get_str
@@ -35,6 +34,9 @@ async def find_data_loss(
 
 async def _describe_remote_cleanup(entry: InventoryEntry, remover: Remover) -> str:
     """A config can also leave a Sync without a commit that needs the verb `prune`, as when the Sync's path changes."""
+    # Imported here, so that a manager without network controllers does not load their models.
+    from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER  # noqa: PLC0415
+
     try:
         finalizers = get_list(await remover.fetch(entry) or {}, "metadata", "finalizers")
     except GitopsError as error:

@@ -17,7 +17,7 @@ from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.managed_topology.controller import ManagedTopologyController
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.rollout.controller import RolloutController, RolloutOptions
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.doubles.apiserver.api import ApiServer, Snapshot
 from tests.doubles.apiserver.direct import direct_client

@@ -7,7 +7,6 @@ from gitops_ctl.app.controllers import Controllers, build_controllers
 from gitops_ctl.fleet.identity import mutation_lease_name
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.managed_topology.controller import ManagedTopologyController
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.managed_topology.admission_check import proven
@@ -30,8 +29,8 @@ def rooms_of(client: KubeClient, directory: Path, devices: ManagedTopologyOption
 def test_a_manager_without_the_switch_has_no_such_room(tmp_path: Path) -> None:
     async def scenario(harness: DeviceHarness) -> None:
         rooms = rooms_of(harness.admin, tmp_path, None)
-        assert rooms.devices is None
-        assert not [controller for controller in rooms.enabled if isinstance(controller, ManagedTopologyController)]
+        assert rooms.domains.fleet is None
+        assert [domain.name for domain in rooms.domains.enabled] == ["cni"]
 
     with_device_harness(scenario)
 
@@ -42,17 +41,18 @@ def test_a_manager_with_the_switch_makes_nodes_by_the_policy_and_binds_its_ledge
         await harness.device()
         async with direct_client(harness.api, component="manager", clock=harness.clock) as client:
             rooms = rooms_of(client, tmp_path, OPTIONS)
-            assert rooms.devices in rooms.enabled
-            assert rooms.devices is not None
-            rooms.devices.verify_admission = proven
-            running = asyncio.create_task(rooms.devices.run())
+            fleet = rooms.domains.fleet
+            assert fleet is not None
+            assert fleet in rooms.enabled
+            fleet.when_loaded(lambda loaded: setattr(loaded.devices, "verify_admission", proven))
+            running = asyncio.create_task(fleet.run())
             await harness.ready()
-            rooms.devices.stop()
+            fleet.stop()
             await running
         policy = await harness.get(f"/api/v1/namespaces/{SYSTEM}/configmaps/{POLICY_NAME}")
         assert policy["metadata"]["annotations"]["topology.cisco.vk/ledger-uid"]
-        assert rooms.devices.reconcile_counts()["Ready"] > 0
-        assert set(rooms.devices.queues) == {"fleetpolicy", "ciscodevice", "deviceworkers", "daemonset"}
+        assert fleet.load().devices.reconcile_counts()["Ready"] > 0
+        assert set(fleet.load().devices.queues) == {"fleetpolicy", "ciscodevice", "deviceworkers", "daemonset"}
 
     with_device_harness(scenario)
 

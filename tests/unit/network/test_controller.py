@@ -35,7 +35,7 @@ async def running(client, cache, monkeypatch):
     events = EventRecorder(client, instance="tests")
     controller = build_controllers(
         client, cache=cache, events=events, require_leader=lambda: None, timing=TIMING, network=OPTIONS
-    ).network
+    ).domains.network
     task = asyncio.create_task(controller.run())
     try:
         yield

@@ -9,7 +9,7 @@ import pytest
 from gitops_ctl.app.metrics import measure_rollouts
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.telemetry.metrics import Metrics
 from tests.support.managed_topology.harness import CONFIG_MAPS, DEVICES, POLICY_NAME, SECRETS
 from tests.support.managed_topology.objects import NAMESPACE

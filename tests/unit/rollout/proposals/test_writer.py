@@ -5,7 +5,7 @@ from typing import Any
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.forge.file_edits import apply_edits, parse_edits
-from gitops_ctl.rollout.reconciler import RolloutIntervals
+from gitops_ctl.rollout.intervals import RolloutIntervals
 from tests.support.managed_topology.objects import NAMESPACE
 from tests.support.rollout.harness import NAME, ROLLOUT, RolloutHarness, with_rollout_harness
 from tests.support.rollout.revision import FILE

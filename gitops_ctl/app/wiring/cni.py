@@ -1,0 +1,19 @@
+"""Build the controller of Talos clusters."""
+
+from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.cni.controller import CniController, CniOptions
+from gitops_ctl.cni.values_lookup import ValuesLookup
+
+
+def build_cni(shared: SharedDependencies) -> CniController:
+    """Build the controller."""
+    options = CniOptions(
+        emit=shared.build_emitter("Switch"),
+        require_leader=shared.require_leader,
+        namespace=shared.namespace,
+        timing=shared.timing,
+    )
+    lookup = ValuesLookup(shared.client, revisions=shared.revisions, clones=shared.clones)
+    return CniController(
+        shared.client, revisions=shared.revisions, read=shared.reader, proposals=lookup, options=options
+    )

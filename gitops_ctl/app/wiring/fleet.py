@@ -1,0 +1,109 @@
+"""Build the controllers of managed devices, their rollouts and their configurations, which share caches."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from functools import partial
+
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.app.crds import require_crd
+from gitops_ctl.app.fleet_view import ManagedFleet
+from gitops_ctl.app.iosxe_inventory import TopologyInventory
+from gitops_ctl.app.on_demand import run_together
+from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.fleet.policy.evaluate import FleetPolicy
+from gitops_ctl.iosxe.controller import ConfigController
+from gitops_ctl.iosxe.dependencies import ConfigDependencies
+from gitops_ctl.kube.runtime.async_queue import AsyncQueue
+from gitops_ctl.kube.runtime.builder import ManagedController
+from gitops_ctl.managed_topology.controller import ManagedTopologyController
+from gitops_ctl.managed_topology.options import ManagedTopologyOptions
+from gitops_ctl.rollout.controller import RolloutController, RolloutOptions
+from gitops_ctl.rollout.intervals import RolloutIntervals
+from gitops_ctl.rollout.ledger.bootstrap import bind_policy
+
+
+@dataclass(frozen=True, slots=True)
+class FleetControllers:
+    """The controllers that start and stop together."""
+
+    devices: ManagedTopologyController
+    rollouts: RolloutController
+    configs: ConfigController
+
+    @property
+    def _members(self) -> tuple[ManagedController, ...]:
+        return (self.devices, self.rollouts, self.configs)
+
+    @property
+    def queues(self) -> Mapping[str, AsyncQueue[NamespacedName]]:
+        """The work queues by controller name."""
+        return {name: queue for member in self._members for name, queue in member.queues.items()}
+
+    async def run(self) -> None:
+        """Run until `stop` is called or one controller fails."""
+        await run_together(self._members)
+
+    def stop(self) -> None:
+        """Start no more reconciles."""
+        for member in self._members:
+            member.stop()
+
+
+def build_fleet(
+    shared: SharedDependencies, options: ManagedTopologyOptions, intervals: RolloutIntervals
+) -> FleetControllers:
+    """Build the controllers."""
+
+    async def bind(namespace: str, name: str) -> FleetPolicy:
+        return (await bind_policy(shared.client, namespace=namespace, name=name)).record.policy
+
+    topology = ManagedTopologyController(
+        shared.client,
+        bind=bind,
+        options=options,
+        emit=shared.build_emitter("Project"),
+        require=shared.require_leader,
+        timing=shared.timing,
+    )
+    return FleetControllers(topology, _build_rollouts(shared, topology, intervals), _build_configs(shared, topology))
+
+
+def _build_rollouts(
+    shared: SharedDependencies, topology: ManagedTopologyController, intervals: RolloutIntervals
+) -> RolloutController:
+    """Build the rollout controller, which shares the caches, policy and leadership of `topology`."""
+    options = RolloutOptions(
+        namespace=topology.options.namespace,
+        policy=topology.options.policy,
+        intervals=intervals,
+        emit=shared.build_emitter("Roll"),
+        require_leader=topology.require_writable,
+        timing=topology.timing,
+    )
+    return RolloutController(
+        shared.client,
+        revisions=shared.revisions,
+        read=shared.reader,
+        read_file=shared.reader.read_file,
+        withdrawn=shared.reader.is_withdrawn,
+        fleet_source=ManagedFleet(topology.caches, topology.options),
+        options=options,
+    )
+
+
+def _build_configs(shared: SharedDependencies, topology: ManagedTopologyController) -> ConfigController:
+    """Build the IOSXEConfig controller, and tell `topology` which Secrets its workers need."""
+    deps = ConfigDependencies(
+        client=shared.client,
+        revisions=shared.revisions,
+        read=shared.reader,
+        inventory=TopologyInventory(topology.caches, topology.options),
+        emit=shared.build_emitter("Grant"),
+        require_crd=partial(require_crd, shared.client, IOSXEConfig),
+        namespace=shared.namespace,
+    )
+    controller = ConfigController(deps, timing=topology.timing)
+    topology.caches.list_config_secrets = controller.list_secrets
+    controller.subscribe_to_secrets(topology.enqueue_workers)
+    return controller

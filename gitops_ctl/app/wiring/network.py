@@ -1,0 +1,28 @@
+"""Build the controller that runs the workers of NetworkControllers."""
+
+from gitops_ctl.api.cisco.network_controller import NetworkController
+from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
+from gitops_ctl.app import adapters
+from gitops_ctl.app.crds import require_crd
+from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.network.controller import NetworkControllerManager
+from gitops_ctl.network.dependencies import NetworkDependencies
+from gitops_ctl.network.options import NetworkOptions
+
+
+def build_network(shared: SharedDependencies, options: NetworkOptions) -> NetworkControllerManager:
+    """Build the controller."""
+
+    async def require_crds() -> None:
+        for kind in (NetworkController, NetworkControllerConfig):
+            await require_crd(shared.client, kind)
+
+    deps = NetworkDependencies(
+        client=shared.client,
+        descriptors={item.descriptor.type: item.descriptor for item in adapters.ADAPTERS},
+        options=options,
+        emit=shared.build_emitter("RunWorker"),
+        require_crds=require_crds,
+        namespace=shared.namespace,
+    )
+    return NetworkControllerManager(deps, timing=shared.timing)

@@ -1,0 +1,34 @@
+"""What the manager gives to the controllers of an optional domain."""
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.git.clones.cache import CloneCache
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.events import Emit, EventKind, EventRecorder
+from gitops_ctl.kube.runtime.informer import InformerTiming
+from gitops_ctl.trust.provenance import AcceptedRevisions
+
+
+@dataclass(frozen=True, slots=True)
+class SharedDependencies:
+    """The clients, caches and settings that the controllers share."""
+
+    client: KubeClient
+    events: EventRecorder
+    require_leader: Callable[[], None]
+    namespace: str
+    timing: InformerTiming | None
+    clones: CloneCache
+    revisions: AcceptedRevisions
+    reader: RevisionReader
+
+    def build_emitter(self, action: str) -> Emit:
+        """Return a function that records Events with this action."""
+
+        def emit(obj: JsonObject, kind: EventKind, reason: str, note: str) -> None:
+            self.events.emit(obj, type=kind, reason=reason, action=action, note=note)
+
+        return emit

@@ -1,0 +1,5 @@
+"""The error of a CEL evaluation, importable without the engine, which takes 12 MiB."""
+
+
+class EvaluationError(Exception):
+    """An expression could not be evaluated. The message is safe to display."""

@@ -1,0 +1,125 @@
+"""Optional domains are imported and started only when their kinds are in use."""
+
+import asyncio
+import subprocess
+import sys
+from functools import partial
+
+import pytest
+
+from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
+from gitops_ctl.app.crds import REQUIRED_CRDS
+from gitops_ctl.app.on_demand import OnDemandDomain, wait_for_group
+from gitops_ctl.core.errors import NotFound, Unavailable
+
+IDLE_MANAGER = """
+import asyncio, sys, tempfile
+from pathlib import Path
+import gitops_ctl.cli.run.manager as command
+from gitops_ctl.app import manager
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.documents.rules.holds import may_hold
+from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.kube import resources
+
+async def main():
+    async with manager.KubeClient(ClusterConfig("http://server.example.net"), component="tests") as client:
+        controllers = manager.build_controllers(
+            client,
+            cache=Path(sys.argv[1]),
+            events=manager.EventRecorder(client, instance="tests"),
+            require_leader=lambda: None,
+            scheduling=command.SchedulingOptions(),
+            devices=command.ManagedTopologyOptions(),
+            network=command.NetworkOptions(namespaces=("campus",), worker_image="worker"),
+        )
+        manager.measure_domains(manager.Metrics(requests=dict), controllers.domains)
+        assert len(controllers.domains.enabled) == 4
+
+asyncio.run(main())
+for kind in (resources.TALOS_CLUSTER, resources.ROLLOUT, resources.NETWORK_CONTROLLER, resources.CLUSTER_QUEUE):
+    assert may_hold(kind.gvk.group_kind), kind
+print(*sys.modules)
+"""
+
+
+class Controllers:
+    def __init__(self):
+        self.queues = {}
+        self.running, self.stopped = asyncio.Event(), asyncio.Event()
+
+    async def run(self):
+        self.running.set()
+        await self.stopped.wait()
+
+    def stop(self):
+        self.stopped.set()
+
+
+def test_an_idle_manager_has_every_rule_and_no_optional_controller(tmp_path):
+    done = subprocess.run(
+        [sys.executable, "-c", IDLE_MANAGER, str(tmp_path)], capture_output=True, text=True, check=False, timeout=120
+    )
+    assert done.returncode == 0, done.stderr
+    domains = ("cni", "rollout", "managed_topology", "iosxe", "network", "scheduling")
+    unwanted = {
+        "cel_expr_python",
+        "rich",
+        "gitops_ctl.api.kinds",
+        *(f"gitops_ctl.{name}.controller" for name in domains),
+    }
+    assert unwanted & set(done.stdout.split()) == set()
+
+
+def test_the_required_crds_are_those_of_the_kinds_that_are_not_optional():
+    listed = {f"{plural}.{group}" for group, plurals in REQUIRED_CRDS.items() for plural in plurals}
+    assert listed == {get_crd_name(kind) for kind in ALL_KINDS if kind not in OPTIONAL_KINDS}
+
+
+async def test_any_one_trigger_starts_the_domain_and_ends_the_others():
+    controllers, used, waiting, ended, seen = Controllers(), asyncio.Event(), asyncio.Event(), asyncio.Event(), []
+
+    async def wait_forever():
+        waiting.set()
+        try:
+            await asyncio.Event().wait()
+        finally:
+            ended.set()
+
+    domain = OnDemandDomain("shared", lambda: controllers, [wait_forever, used.wait])
+    domain.when_loaded(seen.append)
+    task = asyncio.create_task(domain.run())
+    await waiting.wait()
+    assert (domain.loaded, seen) == (None, [])
+    used.set()
+    await asyncio.wait_for(controllers.running.wait(), 60)
+    assert (seen, ended.is_set()) == ([controllers], True)
+    domain.stop()
+    await asyncio.wait_for(task, 60)
+
+
+async def test_a_domain_that_is_stopped_while_it_waits_is_never_built():
+    domain = OnDemandDomain("shared", partial(pytest.fail, "built"), [asyncio.Event().wait])
+    task = asyncio.create_task(domain.run())
+    await asyncio.sleep(0)
+    domain.stop()
+    await asyncio.wait_for(task, 60)
+    assert domain.loaded is None
+
+
+async def test_an_api_group_is_polled_through_errors_until_it_is_served():
+    errors = [NotFound("absent"), Unavailable("down")]
+
+    class Server:
+        clock = property(lambda self: self)
+
+        async def sleep(self, _seconds):
+            pass
+
+        async def get(self, _path):
+            if errors:
+                raise errors.pop()
+            return {}
+
+    await wait_for_group(Server(), "kueue.x-k8s.io")
+    assert not errors
