@@ -16,11 +16,12 @@ from gitops_ctl.core.json_value import (
     get_objects,
     get_str,
 )
+from gitops_ctl.core.label_selector import matches_selector
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import is_run_by_worker
 from gitops_ctl.fleet.policy.model import WorkloadDrain
 from gitops_ctl.rollout.drain.model import format_name
-from gitops_ctl.rollout.drain.placement import REQUIRED, matches_selector, tolerates
+from gitops_ctl.rollout.drain.placement import REQUIRED, tolerates
 
 _DEFAULT_GRACE_S: Final = 30
 _PORTABLE_VOLUMES: Final = frozenset({"name", "secret", "configMap", "projected", "downwardAPI"})
