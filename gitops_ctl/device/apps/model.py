@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.fleet.apps import is_app_name
 
 STEP_TIMEOUT_S: Final = 180
 """How long a step may take to show its effect, unless the Pod asks for more."""
@@ -127,3 +128,14 @@ class AppInventory:
     quota: Resources | None = None
     available: Resources | None = None
     failed_installs: Mapping[str, str] = field(default_factory=dict)
+
+    def list_late_installs(self) -> set[str]:
+        """Return our applications whose install ended after their configuration, and with it the label, was removed.
+
+        Only the name marks them, so one that someone has configured or activated since is left alone.
+        """
+        return {
+            name
+            for name, app in self.apps.items()
+            if is_app_name(name) and not app.is_configured and app.state == "DEPLOYED"
+        }

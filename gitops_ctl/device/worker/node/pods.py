@@ -133,9 +133,9 @@ class PodRunner:
         return result
 
     def _list_orphans(self, inventory: AppInventory, lease: AppLease, known: dict[str, Workload]) -> Iterator[Workload]:
-        """Yield our applications whose Pods were deleted by force. Both the name and the label must be ours."""
+        """Yield our applications whose Pods were deleted by force, or ended before the install did."""
         own = {name for name, app in inventory.apps.items() if is_app_name(name) and app.node == self._node_name}
-        for name in sorted((own | {lease.app}) - {"", *known}):
+        for name in sorted((own | inventory.list_late_installs() | {lease.app}) - {"", *known}):
             yield Workload(name=name, record=lease.get_record(name) or self._records.get(name))
 
     def _get_wait(self, result: Wait | Running | Removed) -> list[float]:

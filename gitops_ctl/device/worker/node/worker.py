@@ -124,6 +124,8 @@ class NodeTasks:
         if find_writer_problem(node, device_uid=device.uid, pod_uid=self._deps.identity.pod_uid):
             return intervals.worker_poll_s
         runner = await self._sync_pods(device)
+        if runner and observed.inventory and observed.inventory.list_late_installs():
+            runner.task.trigger()  # no Pod is left whose change would do so
         offer = plan_offer(device, node, observed.inventory, is_watching=runner.is_watching) if runner else None
         manifest = build_node_status(node, observed, revision=credentials.revision, now=clock.wall(), offer=offer)
         await self._deps.client.apply(

@@ -311,6 +311,30 @@ def test_the_application_of_a_pod_that_was_deleted_by_force_is_removed(hosting):
     hosting(scenario, apps=FOREIGN)
 
 
+@pytest.mark.parametrize("is_deleted", [False, True], ids=["Pod failed", "Pod gone"])
+def test_an_install_that_ends_after_its_pod_is_removed(hosting, is_deleted):
+    foreign = [
+        {"name": get_app_name("1" * 32), "configured": True, "state": "DEPLOYED"},
+        {"name": "monitor", "configured": False, "state": "DEPLOYED"},
+    ]
+
+    async def scenario(host):
+        host.switch.fault("drop-before", on="install")
+        pod = await host.create(metadata={"finalizers": []})
+        await host.reach("Failed")
+        if is_deleted:
+            await host.admin.delete(f"{PODS}/probe")
+        await host.sleep(600)
+        host.set(
+            apps=[*foreign, {"name": get_app_name(pod["metadata"]["uid"]), "configured": False, "state": "DEPLOYED"}]
+        )
+        await host.sleep(300)
+        assert list_steps(host.switch) == ["configure", "unconfigure", "uninstall"]
+        assert (host.switch.read()["apps"], await host.holder()) == (foreign, "")
+
+    hosting(scenario, apps=foreign)
+
+
 def test_a_removal_without_a_pod_and_without_effect_leaves_the_lease_to_others(hosting):
     async def scenario(host):
         await host.create(metadata={"finalizers": []})
