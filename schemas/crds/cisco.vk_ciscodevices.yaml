@@ -161,8 +161,8 @@ spec:
                     type: object
                   certificateProvisioning:
                     x-kubernetes-preserve-unknown-fields: true
-                    description: Accepted for compatibility but never run. A device without a provisioned certificate fails
-                      preflight.
+                    description: 'Not supported: `check` and Syncs refuse it. A device without a provisioned certificate fails
+                      preflight.'
                     properties:
                       certificateID:
                         description: ID of the certificate on the device.
@@ -205,8 +205,8 @@ spec:
                     properties:
                       certificateProvisioning:
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Accepted for compatibility but never run. A device without a provisioned certificate
-                          fails preflight.
+                        description: 'Not supported: `check` and Syncs refuse it. A device without a provisioned certificate
+                          fails preflight.'
                         properties:
                           certificateID:
                             description: ID of the certificate on the device.

@@ -61,7 +61,7 @@ class GnoiTls(OpenCiscoModel):
 
 
 class CertificateProvisioning(OpenCiscoModel):
-    """Accepted for compatibility but never run. A device without a provisioned certificate fails preflight."""
+    """Not supported: `check` and Syncs refuse it. A device without a provisioned certificate fails preflight."""
 
     certificate_id: Annotated[str, Field(min_length=1, max_length=64)]
     """ID of the certificate on the device."""

@@ -3,6 +3,7 @@
 from functools import cache
 
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.rules.annotations import one_of, register_annotation
 from gitops_ctl.documents.rules.document_rules import register_check
 from gitops_ctl.documents.rules.holds import register_hold
 from gitops_ctl.documents.rules.live_overrides import register_live_override
@@ -17,6 +18,7 @@ from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
 @cache
 def register() -> None:
     """Register the rules and hooks, once per process."""
+    register_annotation(rules.KUBELET, one_of(rules.EXTERNAL))
     register_check(ROLLOUT, rules.validate_rollout)
     register_check(UPGRADE, rules.reject_upgrade)
     register_check(DEVICE, rules.validate_device)

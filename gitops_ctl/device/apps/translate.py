@@ -12,12 +12,14 @@ from fractions import Fraction
 from typing import Final
 
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.device.apps.model import NODE_LABEL, STEP_TIMEOUT_S, AppSpec, Problem, Resources
+from gitops_ctl.fleet.strict_json import pointer_to
 from gitops_ctl.kube.quantity import parse_quantity
 
 TIMEOUT_ANNOTATION: Final = "cisco.io/apphost-package-timeout"
 DAEMON_SET: Final = "DaemonSetNotSupported"
+_CONTAINER: Final = "/spec/containers/0"
 _MAX_TIMEOUT_S: Final = 1800
 _TIMEOUT: Final = re.compile(r"([0-9]{1,5})([sm]?)")
 # The package and the options become part of command lines on the device.
@@ -58,13 +60,12 @@ def translate_pod(pod: JsonObject, hosting: JsonObject) -> AppSpec | Problem:
 
 
 def find_pod_problem(pod: JsonObject, *, owners: Collection[str]) -> Problem | None:
-    """Return why no device can run a Pod or Pod template. `owners` are the kinds of its owners."""
+    """Return why no device can run a Pod. `owners` are the kinds of its owners."""
     if "DaemonSet" in owners:
         return Problem(DAEMON_SET, "a device runs no DaemonSet: add nodeSelector {kubernetes.io/os: linux} to it")
-    if unsupported := list(_list_unsupported(get_object(pod, "spec"))):
+    if unsupported := [what for _, what in list_unsupported(pod)]:
         return Problem("UnsupportedPod", f"a device does not support {format_list(unsupported, limit=8)}")
-    message = _check_values(pod)
-    return Problem("InvalidPod", message) if message else None
+    return next((Problem("InvalidPod", message) for _, message in check_values(pod)), None)
 
 
 def get_container(pod: JsonObject) -> JsonObject:
@@ -80,41 +81,66 @@ def parse_timeout(pod: JsonObject) -> int | None:
     return min(max(int(match[1]) * (60 if match[2] == "m" else 1), STEP_TIMEOUT_S), _MAX_TIMEOUT_S)
 
 
-def _list_unsupported(spec: JsonObject) -> Iterator[str]:
-    containers = get_objects(spec, "containers")
-    if len(containers) > 1:
-        yield "several containers"
-    yield from (f"spec.{name}" for name in _POD_FIELDS if spec.get(name))
+def list_unsupported(pod: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield the JSON pointer and a description of each feature of a Pod or Pod template that devices lack."""
+    spec = get_object(pod, "spec")
+    if len(get_objects(spec, "containers")) > 1:
+        yield "/spec/containers/1", "several containers"
+    yield from ((f"/spec/{name}", f"spec.{name}") for name in _POD_FIELDS if spec.get(name))
     if get_str(spec, "restartPolicy", default="Always") != "Always":
-        yield "a restartPolicy other than Always"
-    # Admission adds the volume with the ServiceAccount's token to every Pod. The application does not get it.
-    volumes = (get_str(volume, "name") for volume in get_objects(spec, "volumes"))
-    yield from (f"volume {name}" for name in volumes if not name.startswith("kube-api-access-"))
-    container = containers[0]
-    yield from (f"the container's {name}" for name in _CONTAINER_FIELDS if container.get(name))
+        yield "/spec/restartPolicy", "a restartPolicy other than Always"
+    for index, volume in enumerate(get_objects(spec, "volumes")):
+        # Admission adds the volume with the ServiceAccount's token to every Pod. The application does not get it.
+        if not get_str(volume, "name").startswith("kube-api-access-"):
+            yield f"/spec/volumes/{index}", f"volume {get_str(volume, 'name')}"
+    yield from _list_unsupported_in_container(get_container(pod))
+
+
+def _list_unsupported_in_container(container: JsonObject) -> Iterator[tuple[str, str]]:
     yield from (
-        f"valueFrom in {get_str(item, 'name')}" for item in get_objects(container, "env") if "valueFrom" in item
+        (f"{_CONTAINER}/{name}", f"the container's {name}") for name in _CONTAINER_FIELDS if container.get(name)
     )
-    yield from ("hostPort" for port in get_objects(container, "ports") if port.get("hostPort"))
-    yield from (f"resource {name}" for name in get_object(container, "resources", "requests") if name not in _UNITS)
+    for index, item in enumerate(get_objects(container, "env")):
+        if "valueFrom" in item:
+            yield f"{_CONTAINER}/env/{index}/valueFrom", f"valueFrom in {get_str(item, 'name')}"
+    for index, port in enumerate(get_objects(container, "ports")):
+        if port.get("hostPort"):
+            yield f"{_CONTAINER}/ports/{index}/hostPort", "hostPort"
+    for name, (pointer, _) in _collect_requests(container).items():
+        if name not in _UNITS:
+            yield pointer, f"resource {name}"
 
 
-def _check_values(pod: JsonObject) -> str:
+def check_values(pod: JsonObject) -> Iterator[tuple[str, str]]:
+    """Yield the JSON pointer and a message for each value of a Pod or Pod template that a device cannot take."""
     container, options = get_container(pod), _pack_options(_list_options(pod))
     image = get_str(container, "image")
     if not _PACKAGE.fullmatch(image):
-        return "the image must be a package on the device, such as flash:probe.tar"
+        yield f"{_CONTAINER}/image", "the image must be a package on the device, such as flash:probe.tar"
     if get_str(pod, "status", "phase") == "Running" and _list_reported_images(pod) - {image}:
-        return "the image of an application cannot be changed"
-    for item in get_objects(container, "env"):
+        yield f"{_CONTAINER}/image", "the image of an application cannot be changed"
+    for index, item in enumerate(get_objects(container, "env")):
         if not _VARIABLE.fullmatch(_format_variable(item)):
-            return f"variable {get_str(item, 'name')} may contain only letters, digits and _.,:/@%+=-"
+            message = f"variable {get_str(item, 'name')} may contain only letters, digits and _.,:/@%+=-"
+            yield f"{_CONTAINER}/env/{index}", message
     if len(options) > _MAX_LINES or any(len(line) > _MAX_LINE_LENGTH for line in options):
-        return f"the variables do not fit into {_MAX_LINES} lines of {_MAX_LINE_LENGTH} characters"
+        yield f"{_CONTAINER}/env", f"the variables do not fit into {_MAX_LINES} lines of {_MAX_LINE_LENGTH} characters"
     for name, amount, maximum in zip(_UNITS, _read_requests(container), _MAXIMA, strict=True):
         if amount > maximum:
-            return f"the request for {name} exceeds {maximum}{'m' if name == 'cpu' else 'Mi'}"
-    return "" if parse_timeout(pod) else f"{TIMEOUT_ANNOTATION} must be a time such as 300s or 5m"
+            message = f"the request for {name} exceeds {maximum}{'m' if name == 'cpu' else 'Mi'}"
+            yield _collect_requests(container)[name][0], message
+    if not parse_timeout(pod):
+        pointer = pointer_to("/metadata/annotations", TIMEOUT_ANNOTATION)
+        yield pointer, f"{TIMEOUT_ANNOTATION} must be a time such as 300s or 5m"
+
+
+def _collect_requests(container: JsonObject) -> dict[str, tuple[str, JsonValue]]:
+    """Return the JSON pointer and amount of each request. As in the API server, a limit is the default."""
+    return {
+        name: (pointer_to(f"{_CONTAINER}/resources/{part}", name), amount)
+        for part in ("limits", "requests")
+        for name, amount in get_object(container, "resources", part).items()
+    }
 
 
 def _list_reported_images(pod: JsonObject) -> set[str]:
@@ -122,7 +148,7 @@ def _list_reported_images(pod: JsonObject) -> set[str]:
 
 
 def _read_requests(container: JsonObject) -> Resources:
-    requests = get_object(container, "resources", "requests")
+    requests = {name: amount for name, (_, amount) in _collect_requests(container).items()}
     amounts = (math.ceil((parse_quantity(requests.get(name)) or 0) / unit) for name, unit in _UNITS.items())
     return Resources(*(amount or default for amount, default in zip(amounts, _DEFAULTS, strict=True)))
 

@@ -1,7 +1,4 @@
-"""Reports workloads that are meant for a device, but that the node worker would refuse.
-
-These are warnings, because another kubelet, such as cisco-virtual-kubelet, may be the one that runs them.
-"""
+"""Refuses workloads that are meant for a device, but that the node worker cannot run."""
 
 import re
 from collections.abc import Iterator
@@ -9,29 +6,65 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind
-from gitops_ctl.core.json_value import get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.fleet import names
+from gitops_ctl.fleet.apps import TAINT_KEY
+from gitops_ctl.rollout.drain.placement import REQUIRED
+from gitops_ctl.rollout.validation.rules import EXTERNAL_HINT, is_run_externally
 
-WORKLOADS: Final = (
-    GroupKind("", "Pod"),
-    GroupKind("batch", "Job"),
-    *(GroupKind("apps", kind) for kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet")),
-)
+WORKLOADS: Final[dict[GroupKind, tuple[str, ...]]] = {
+    GroupKind("", "Pod"): (),
+    GroupKind("batch", "Job"): ("spec", "template"),
+    GroupKind("batch", "CronJob"): ("spec", "jobTemplate", "spec", "template"),
+    **{
+        GroupKind("apps", kind): ("spec", "template")
+        for kind in ("Deployment", "ReplicaSet", "StatefulSet", "DaemonSet")
+    },
+}
+"""The path of the Pod template, by kind."""
 _ON_DEVICE: Final = re.compile(r"(?:(?:boot|usb)?flash[0-9]?|harddisk):.*\.tar")
+_DEVICE_LABELS: Final = {names.PROVIDER: names.PROVIDER_APPHOSTING, names.PLATFORM: names.PLATFORM_XE}
 
 
 def validate_workload(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Validate the Pod template of a workload whose image is a package on a device."""
-    kind = document.id.group_kind.kind
-    path = () if kind == "Pod" else ("spec", "template")
+    """Validate the Pod template of a workload that is meant for a device."""
+    path = WORKLOADS[document.id.group_kind]
     pod = get_object(document.tree, *path)
-    if not any(_ON_DEVICE.match(get_str(item, "image")) for item in get_objects(pod, "spec", "containers")):
+    if not _is_for_device(get_object(pod, "spec")) or is_run_externally(document):
         return
-    from gitops_ctl.device.apps.translate import find_pod_problem  # noqa: PLC0415  few repositories need it
+    from gitops_ctl.device.apps import translate  # noqa: PLC0415  few repositories need it
 
-    if problem := find_pod_problem(pod, owners=(kind,)):
-        yield ObjectDiagnostic(ErrorCode.RULE, problem.message, "/".join(("", *path, "spec")), severity="warning")
+    hint, base = f"change it, or {EXTERNAL_HINT}", "/".join(("", *path))
+    if document.id.kind == "DaemonSet":
+        yield ObjectDiagnostic(ErrorCode.RULE, "a device runs no DaemonSet", "/kind", "use a Deployment")
+        return
+    for pointer, what in translate.list_unsupported(pod):
+        yield ObjectDiagnostic(ErrorCode.RULE, f"a device does not support {what}", base + pointer, hint)
+    for pointer, message in translate.check_values(pod):
+        yield ObjectDiagnostic(ErrorCode.RULE, message, base + pointer, hint)
+
+
+def _is_for_device(spec: JsonObject) -> bool:
+    """Other virtual kubelets use the taint's key and the label `type` too, so only Cisco's values count."""
+    containers, selector = get_objects(spec, "containers"), get_object(spec, "nodeSelector")
+    terms = get_objects(spec, "affinity", "nodeAffinity", REQUIRED, "nodeSelectorTerms")
+    tolerated = ((item.get("key"), item.get("value")) for item in get_objects(spec, "tolerations"))
+    return bool(containers) and (
+        any(_ON_DEVICE.match(get_str(item, "image")) for item in containers)
+        or any(selector.get(key) == value for key, value in _DEVICE_LABELS.items())
+        or (bool(terms) and all(map(_selects_devices, terms)))
+        or (TAINT_KEY, names.PROVIDER_APPHOSTING) in tolerated
+    )
+
+
+def _selects_devices(term: JsonObject) -> bool:
+    return any(
+        (item.get("key"), item.get("operator"), list(get_list(item, "values"))) == (key, "In", [value])
+        for item in get_objects(term, "matchExpressions")
+        for key, value in _DEVICE_LABELS.items()
+    )
 
 
 def validate_hosting(document: Document) -> Iterator[ObjectDiagnostic]:

@@ -35,6 +35,11 @@ DEVICE: Final = GroupKind(CISCO_GROUP, "CiscoDevice")
 STRICTEST_FRESHNESS_S: Final = 3600
 """The maximum `healthFreshnessSeconds` of a fleet policy."""
 
+KUBELET: Final = "gitops-ctl.dev/kubelet"
+"""Annotation of a device or workload that another program runs, so that the limits of our workers do not apply."""
+EXTERNAL: Final = "external"
+EXTERNAL_HINT: Final = f"annotate the document with {KUBELET}: {EXTERNAL} if cisco-virtual-kubelet runs it"
+
 _PLAN: Final = "/spec/plan"
 _MAX_PODS: Final = 110
 _QUANTITY: Final = re.compile(r"(-?[0-9]+(?:\.[0-9]*)?|-?\.[0-9]+)(|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)")
@@ -144,8 +149,23 @@ def validate_device(document: Document) -> Iterator[ObjectDiagnostic]:
         message = f"maxPods is {pods}, but a managed device needs 1 to {_MAX_PODS}"
         yield ObjectDiagnostic(ErrorCode.RULE, message, "/spec/maxPods")
     yield from _check_worker(get_object(obj, "spec", "worker"))
+    if not is_run_externally(document):
+        yield from _check_provisioning(obj)
     if device.labels.get(names.MANAGED) == "true":
         yield from _check_connection(get_object(obj, "spec"))
+
+
+def is_run_externally(document: Document) -> bool:
+    """Return True if the document says that another kubelet runs it."""
+    return get_str(document.tree, "metadata", "annotations", KUBELET) == EXTERNAL
+
+
+def _check_provisioning(obj: JsonObject) -> Iterator[ObjectDiagnostic]:
+    for steps in (("spec", "gnoi"), ("spec", "xe", "gnoi")):
+        if "certificateProvisioning" in get_object(obj, *steps):
+            message = "certificateProvisioning is not supported: workers never install certificates"
+            hint = f"install the certificate on the device and remove this block, or {EXTERNAL_HINT}"
+            yield ObjectDiagnostic(ErrorCode.RULE, message, format_pointer((*steps, "certificateProvisioning")), hint)
 
 
 def _check_connection(spec: JsonObject) -> Iterator[ObjectDiagnostic]:

@@ -42,7 +42,7 @@ def test_requests_are_rounded_up_and_the_additions_of_admission_are_accepted():
     container = {"resources": {"requests": {"memory": "100M"}, "limits": {"cpu": "1500m"}}, "env": [{"name": "A"}]}
     pod = a_pod("edge", container, securityContext={}, volumes=[{"name": "kube-api-access-x7k2p"}])
     spec = translate_pod(pod, HOSTING)
-    assert (spec.resources, spec.vcpus) == (Resources(1000, 96, 1024), 2)
+    assert (spec.resources, spec.vcpus) == (Resources(1500, 96, 1024), 2)
     assert spec.options[-1].endswith(" -e A=")
 
 
