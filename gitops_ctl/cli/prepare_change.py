@@ -24,6 +24,7 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_documents, read_value, splice
 from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.single_upgrade import convert_upgrade
 
 EXIT_UNCHANGED, EXIT_CHANGED = 0, 2
 _CONTROL = re.compile(r"(?!\t|\r\Z)[\x00-\x1f\x7f-\x9f\ud800-\udfff]")
@@ -82,7 +83,7 @@ def find_document(file: Path, *, kind: str, name: str) -> DocumentLocation:
 def _iter_documents(file: Path, text: bytes) -> Iterator[DocumentLocation]:
     for index, obj in enumerate(read_documents(text)):
         if isinstance(obj, dict):
-            yield DocumentLocation(file, text, index, obj)
+            yield DocumentLocation(file, text, index, convert_upgrade(obj))
 
 
 def list_documents(file: Path, text: bytes) -> list[DocumentLocation]:

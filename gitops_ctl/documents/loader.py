@@ -25,6 +25,7 @@ from gitops_ctl.documents.parsing.yaml_parser import ParsedDocument, ParseDiagno
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.redaction import get_safe_prefix, is_sensitive
 from gitops_ctl.documents.shape import ObjectDiagnostic, ShapeResult, check_shape, is_list
+from gitops_ctl.documents.single_upgrade import convert_upgrade, is_upgrade, to_source_pointer
 
 if TYPE_CHECKING:
     from gitops_ctl.documents.sops.secret import EncryptedValue
@@ -93,6 +94,7 @@ class Document:
         remarks: diagnostics about the source that are reported when the document is validated. The trust verifier still
             sees the document, so they never change the verdict on a commit.
         encrypted: the entries of a rendered Secret that are decrypted when it is applied.
+        is_converted: `text` is an IOSXESoftwareUpgrade, and `tree` is the rollout for it.
     """
 
     file: str
@@ -108,6 +110,7 @@ class Document:
     nulls: tuple[str, ...] = ()
     remarks: tuple[Diagnostic, ...] = ()
     encrypted: "tuple[EncryptedValue, ...]" = ()
+    is_converted: bool = False
 
     @property
     def place(self) -> DocumentKey:
@@ -127,8 +130,11 @@ class Document:
         """Return the 1-based line and column of a JSON pointer in the object."""
         if not pointer and not self.base:
             return self.line, 1
-        line, column = locate(self.text, self.base + pointer)
+        line, column = locate(self.text, self.base + self._to_written(pointer))
         return line + self.offset, column
+
+    def _to_written(self, pointer: str) -> str:
+        return to_source_pointer(pointer) if self.is_converted else pointer
 
     def to_diagnostic(self, diagnostic: ObjectDiagnostic) -> Diagnostic:
         """Add the file position to a diagnostic about this object."""
@@ -141,7 +147,7 @@ class Document:
             line=line,
             column=column,
             document=self.index,
-            pointer=diagnostic.pointer,
+            pointer=self._to_written(diagnostic.pointer),
             hint=diagnostic.hint or self._suggest_quoting(diagnostic),
             severity=diagnostic.severity,
             object=self.id if self.tree else None,
@@ -160,7 +166,7 @@ class Document:
         """Return a hint that shows the value in quotes, unless it could be a secret."""
         if diagnostic.code is not ErrorCode.NOT_A_STRING or is_sensitive(self.tree, diagnostic.pointer):
             return ""
-        text = get_scalar_source(self.text, self.base + diagnostic.pointer)
+        text = get_scalar_source(self.text, self.base + self._to_written(diagnostic.pointer))
         return f'quote it: "{text}"' if text and len(text) <= _MAX_QUOTE else ""
 
 
@@ -322,7 +328,8 @@ class _FileLoader:
         self._index += 1
         if parsed.diagnostics:
             shaped = check_shape(parsed.value) if isinstance(parsed.value, dict) else ShapeResult(None, ())
-            name = None if shaped.obj is None or is_list(parsed.value) else ObjectId.from_object(shaped.obj)
+            is_named = shaped.obj is not None and not is_list(parsed.value)
+            name = ObjectId.from_object(convert_upgrade(shaped.obj or {})) if is_named else None
             self.problems += (
                 self._locate(diagnostic, parsed, offset=part.offset, name=name) for diagnostic in parsed.diagnostics
             )
@@ -342,7 +349,7 @@ class _FileLoader:
         self._objects += 1
         pointer = format_pointer(base)
         shaped = check_shape(value, nulls=nulls, allow_encrypted=self._allow_encrypted)
-        obj = shaped.obj or {}
+        obj, is_converted = convert_upgrade(shaped.obj or {}), is_upgrade(shaped.obj or {})
         gvk, metadata = GroupVersionKind.from_object(obj), get_object(obj, "metadata")
         document = Document(
             file=self._file,
@@ -355,7 +362,8 @@ class _FileLoader:
             text=part.text,
             offset=part.offset,
             base=pointer,
-            nulls=nulls,
+            nulls=tuple(null for null in nulls if null.startswith("/metadata/")) if is_converted else nulls,
+            is_converted=is_converted,
         )
         problems = [document.to_diagnostic(diagnostic) for diagnostic in shaped.diagnostics]
         self.problems.extend(problems)

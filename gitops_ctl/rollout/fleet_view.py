@@ -110,9 +110,10 @@ class FleetView:
             plan = parse_plan(get_object(rollout, "spec", "plan"))
         except MalformedError:
             return CachedFleet((), {}, scan)
-        if plan.selector.is_empty and not plan.allow_all:
+        if plan.selector.is_empty and not plan.allow_all and not plan.device:
             return CachedFleet((), {}, scan)
         keys = self._scanner.find_matching(get_str(rollout, "metadata", "namespace"), plan.selector.matches)
+        keys = [key for key in keys if plan.device in ("", key.name)]
         devices, nodes = [], {}
         for number, key in enumerate(keys, start=1):
             pair = self._read(key)

@@ -135,13 +135,24 @@ spec:
                         maximum: 100
                         minimum: 1
                         type: integer
+                      device:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                        description: Name of the only CiscoDevice to upgrade. It needs an empty selector, and is its own canary.
                     required:
                     - selector
                     type: object
                     x-kubernetes-validations:
                     - message: 'give a selector that is not empty, or an empty one together with allowAll: true'
-                      rule: (has(self.allowAll) && self.allowAll) == ((!has(self.selector.matchLabels) || self.selector.matchLabels.size()
-                        == 0) && (!has(self.selector.matchExpressions) || self.selector.matchExpressions.size() == 0))
+                      rule: has(self.device) || (has(self.allowAll) && self.allowAll) == ((!has(self.selector.matchLabels)
+                        || self.selector.matchLabels.size() == 0) && (!has(self.selector.matchExpressions) || self.selector.matchExpressions.size()
+                        == 0))
+                    - message: device needs an empty selector, without allowAll
+                      rule: '!has(self.device) || (!(has(self.allowAll) && self.allowAll) && ((!has(self.selector.matchLabels)
+                        || self.selector.matchLabels.size() == 0) && (!has(self.selector.matchExpressions) || self.selector.matchExpressions.size()
+                        == 0)))'
                   image:
                     description: The software image, identified by its digest.
                     properties:
@@ -152,11 +163,12 @@ spec:
                         pattern: ^[0-9a-f]{64}$
                         type: string
                       imageFamily:
-                        description: Must equal the label operations.cisco.vk/image-family of every target.
                         maxLength: 63
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         type: string
+                        description: Must equal the label operations.cisco.vk/image-family of every target. Optional only
+                          with `targets.device`.
                       sources:
                         description: Download locations. Exactly one must have no device selector.
                         items:
@@ -265,7 +277,6 @@ spec:
                         x-kubernetes-list-type: map
                     required:
                     - sha256
-                    - imageFamily
                     - sources
                     type: object
                     x-kubernetes-validations:
@@ -284,10 +295,10 @@ spec:
                     description: 'How the version is activated.
 
 
-                      `Reload` installs and reboots, `NoReboot` activates for the next boot, and `PrepareOnly` installs and
-                      leaves
+                      `Reload` installs and reboots, `NoReboot` activates for the next boot, although a switch may reload
+                      all the same,
 
-                      activation to a second approval.'
+                      and `PrepareOnly` installs and leaves activation to a second approval.'
                     enum:
                     - Reload
                     - NoReboot
@@ -330,7 +341,6 @@ spec:
                     - message: notBefore must not be later than notAfter
                       rule: '!has(self.notBefore) || !has(self.notAfter) || timestamp(self.notBefore) <= timestamp(self.notAfter)'
                   canaries:
-                    description: The devices to upgrade first, for each cohort.
                     items:
                       description: The devices of one cohort that are upgraded first.
                       properties:
@@ -361,6 +371,8 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
+                    description: The devices to upgrade first, for each cohort. Required, except that `targets.device` allows
+                      none.
                   pauseAfterCanary:
                     default: true
                     description: Pause when the canaries are healthy, until a user resumes the rollout.
@@ -549,8 +561,12 @@ spec:
                 - targets
                 - image
                 - targetVersion
-                - canaries
                 type: object
+                x-kubernetes-validations:
+                - message: give exactly one of canaries and targets.device
+                  rule: has(self.canaries) != has(self.targets.device)
+                - message: image.imageFamily is required
+                  rule: has(self.image.imageFamily) || has(self.targets.device)
               approval:
                 description: Approval to run exactly the published plan. Immutable once set.
                 properties:

@@ -59,6 +59,10 @@ STORY = (
     "What to do: inspect the device, then create a new rollout",
     "CampaignTargetFailed",
     "switches that received a mutating call for 17.18.04: access-a1, access-a2, access-b1\n",
+    "network-author: Upgrade access-c3 to 17.18.04",
+    "switches that received a mutating call for 17.18.04: none",
+    "change-approver: Merge pull request #3",
+    "switches that received a mutating call for 17.18.04: access-c3\n",
     "All steps passed.",
 )
 """Lines of the story, in their order."""

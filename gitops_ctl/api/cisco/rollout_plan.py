@@ -39,13 +39,22 @@ class Targets(CiscoModel):
     """Must be true if the selector is empty, to confirm that all devices are meant, and false otherwise."""
     max_targets: Limit = 100
     """Planning fails if more devices match. The fleet policy may set a lower limit."""
+    device: DnsName | None = None
+    """Name of the only CiscoDevice to upgrade. It needs an empty selector, and is its own canary."""
 
     @rule(
-        f"(has(self.allowAll) && self.allowAll) == ({build_empty_selector_cel('self.selector')})",
+        f"has(self.device) || (has(self.allowAll) && self.allowAll) == ({build_empty_selector_cel('self.selector')})",
         message="give a selector that is not empty, or an empty one together with allowAll: true",
     )
     def _allow_all_matches_selector(self) -> bool:
-        return self.allow_all == self.selector.is_empty
+        return self.device is not None or self.allow_all == self.selector.is_empty
+
+    @rule(
+        f"!has(self.device) || (!(has(self.allowAll) && self.allowAll) && ({build_empty_selector_cel('self.selector')}))",
+        message="device needs an empty selector, without allowAll",
+    )
+    def _names_only_device(self) -> bool:
+        return self.device is None or (self.selector.is_empty and not self.allow_all)
 
 
 class SourceSecret(CiscoModel):
@@ -96,8 +105,8 @@ class Image(CiscoModel):
 
     sha256: Sha256
     """SHA-256 digest of the image file, in hex."""
-    image_family: Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.IMAGE_FAMILY)]
-    """Must equal the label operations.cisco.vk/image-family of every target."""
+    image_family: Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.IMAGE_FAMILY)] | None = None
+    """Must equal the label operations.cisco.vk/image-family of every target. Optional only with `targets.device`."""
     sources: Annotated[tuple[ImageSource, ...], Field(min_length=1, max_length=16), KeyedList("name")]
     """Download locations. Exactly one must have no device selector."""
 
@@ -232,8 +241,8 @@ class Plan(CiscoModel):
     strategy: Strategy = "Reload"
     """How the version is activated.
 
-    `Reload` installs and reboots, `NoReboot` activates for the next boot, and `PrepareOnly` installs and leaves
-    activation to a second approval.
+    `Reload` installs and reboots, `NoReboot` activates for the next boot, although a switch may reload all the same,
+    and `PrepareOnly` installs and leaves activation to a second approval.
     """
     rollback_on_failure: bool = True
     """Activate the previous version again if the device boots into neither the target nor the previous version."""
@@ -243,10 +252,18 @@ class Plan(CiscoModel):
     """Timeout for one device to activate, reboot, pass verification and commit."""
     maintenance_window: Window | None = None
     """Period in which a device's first change and every activation may start."""
-    canaries: Annotated[tuple[Canary, ...], Field(min_length=1, max_length=16), KeyedList("name")]
-    """The devices to upgrade first, for each cohort."""
+    canaries: Annotated[tuple[Canary, ...], Field(min_length=1, max_length=16), KeyedList("name")] | None = None
+    """The devices to upgrade first, for each cohort. Required, except that `targets.device` allows none."""
     pause_after_canary: bool = True
     """Pause when the canaries are healthy, until a user resumes the rollout."""
     budgets: Budgets = Budgets()
     workloads: Workloads = Workloads()
     health: HealthGates = HealthGates()
+
+    @rule("has(self.canaries) != has(self.targets.device)", message="give exactly one of canaries and targets.device")
+    def _has_canaries_or_one_device(self) -> bool:
+        return (self.canaries is None) != (self.targets.device is None)
+
+    @rule("has(self.image.imageFamily) || has(self.targets.device)", message="image.imageFamily is required")
+    def _has_family_or_one_device(self) -> bool:
+        return self.image.image_family is not None or self.targets.device is not None

@@ -10,7 +10,7 @@ from gitops_ctl.documents.rules.live_overrides import register_live_override
 from gitops_ctl.documents.rules.set_rules import register_set_rule
 from gitops_ctl.rollout.evaluate.health import get_failure_message, is_current
 from gitops_ctl.rollout.validation import apps, drain, holds, policy, rules
-from gitops_ctl.rollout.validation.rules import DEVICE, ROLLOUT, UPGRADE
+from gitops_ctl.rollout.validation.rules import DEVICE, ROLLOUT
 from gitops_ctl.sync.health.kstatus import compute_generic_health, register_health
 from gitops_ctl.sync.model import CURRENT, HealthStatus, ObjectHealth
 
@@ -20,7 +20,6 @@ def register() -> None:
     """Register the rules and hooks, once per process."""
     register_annotation(rules.KUBELET, one_of(rules.EXTERNAL))
     register_check(ROLLOUT, rules.validate_rollout)
-    register_check(UPGRADE, rules.reject_upgrade)
     register_check(DEVICE, rules.validate_device)
     register_check(DEVICE, apps.validate_hosting)
     for kind in apps.WORKLOADS:

@@ -53,7 +53,8 @@ from gitops_ctl.documents.edit.editor import ABSENT, YamlEdit, read_documents, s
 from gitops_ctl.documents.files.worktree import find_repository_root, scan_worktree
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.holds import HoldInputs, find_hold
-from gitops_ctl.fleet.names import CAMPAIGN_UID, OPERATIONS_GROUP, ROLLOUT_KIND
+from gitops_ctl.documents.single_upgrade import convert_upgrade
+from gitops_ctl.fleet.names import CAMPAIGN_UID, OPERATIONS_GROUP, ROLLOUT_KIND, UPGRADE_KIND
 from gitops_ctl.fleet.upgrade import decode_upgrade
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
@@ -311,7 +312,7 @@ def _require_accepted(location: DocumentLocation, live: LiveRollout, changed: by
     domain.register()
     obj = read_documents(changed)[location.index]
     assert isinstance(obj, dict)
-    diagnostic = find_hold(HoldInputs(obj, live.obj))
+    diagnostic = find_hold(HoldInputs(convert_upgrade(obj), live.obj))
     if diagnostic is not None:
         raise Refused(
             diagnostic.message,
@@ -393,7 +394,8 @@ def _iter_rollouts(root: Path) -> Iterator[DocumentLocation]:
     here = Path.cwd()
     for entry in scan_worktree(root):
         file = root / entry.path
-        if stat.S_ISREG(entry.mode) and ROLLOUT_KIND.encode() in (data := file.read_bytes()):
+        data = file.read_bytes() if stat.S_ISREG(entry.mode) else b""
+        if ROLLOUT_KIND.encode() in data or UPGRADE_KIND.encode() in data:
             shown = file.relative_to(here) if here in file.parents else file
             yield from (
                 location for location in list_documents(shown, data) if get_str(location.obj, "kind") == ROLLOUT_KIND

@@ -28,6 +28,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.single_upgrade import convert_upgrade
 from gitops_ctl.fleet.device import decode_device
 from gitops_ctl.fleet.names import ROLLOUT_KIND
 from gitops_ctl.fleet.node import decode_node
@@ -174,7 +175,7 @@ def _names_secrets(obj: JsonObject) -> bool:
 
 def _load_document(file: Path, name: str, namespace: str) -> JsonObject:
     """Load the selected rollout from the file and set its namespace."""
-    matches = [obj for obj in load_objects(file) if get_str(obj, "kind") == ROLLOUT_KIND]
+    matches = [obj for obj in map(convert_upgrade, load_objects(file)) if get_str(obj, "kind") == ROLLOUT_KIND]
     matches = [obj for obj in matches if name in ("", get_str(obj, "metadata", "name"))]
     if len(matches) != 1:
         count = f"{len(matches)} rollouts" if matches else "no rollout"

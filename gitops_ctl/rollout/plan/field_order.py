@@ -123,7 +123,7 @@ _BUDGET: Final = _plain("topologyKey", "maxConcurrentTransfers", "maxUnavailable
 _PLAN: Final = (
     *_plain("requestedBy"),
     _Field("requestedAt", _time),
-    _required_object("targets", _required_object("selector", *_SELECTOR), *_plain("allowAll", "maxTargets")),
+    _required_object("targets", _required_object("selector", *_SELECTOR), *_plain("allowAll", "maxTargets", "device")),
     _required_object("image", *_plain("sha256", "imageFamily"), _Field("sources", _list_of(_SOURCE))),
     *_plain("targetVersion", "strategy"),
     _pointer("rollbackOnFailure"),

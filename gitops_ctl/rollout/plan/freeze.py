@@ -29,7 +29,6 @@ from gitops_ctl.rollout.plan.spec import PlanSpec, parse_plan
 from gitops_ctl.rollout.plan.targets import FrozenTarget, ObservedTarget, PlanContext, check_target, freeze_target
 from gitops_ctl.rollout.plan.warnings import PlanWarning, WarningReason, plan_warnings, version_warnings
 
-NO_REBOOT: Final = "NoReboot"
 CLAIM_HISTORY_LOST: Final = "ClaimHistoryLost"
 
 
@@ -224,12 +223,6 @@ def _check_plan(inputs: FreezeInput, plan: PlanSpec) -> Iterator[PlanProblem]:
         )
     if plan.drain is not None and (message := check_allowed(plan.drain, inputs.policy.policy.drain)):
         yield PlanProblem(PlanReason.WORKLOAD_POLICY_UNSUPPORTED, message)
-    if plan.strategy == NO_REBOOT:
-        message = (
-            "strategy NoReboot is not supported: an IOS-XE switch reboots when it is activated; use PrepareOnly "
-            "or Reload"
-        )
-        yield PlanProblem(PlanReason.STRATEGY_UNSUPPORTED, message)
     yield from _check_budgets(plan, inputs.policy.policy)
 
 

@@ -11,7 +11,6 @@ class PlanReason(enum.StrEnum):
     POLICY_INVALID = "PolicyInvalid"
     POLICY_UNBOUND = "PolicyUnbound"
     WORKLOAD_POLICY_UNSUPPORTED = "WorkloadPolicyUnsupported"
-    STRATEGY_UNSUPPORTED = "StrategyUnsupported"
     SOURCE_KIND_UNSUPPORTED = "SourceKindUnsupported"
     SELECTOR_INVALID = "SelectorInvalid"
     NO_TARGETS = "NoTargets"
@@ -50,9 +49,7 @@ class PlanReason(enum.StrEnum):
     PLAN_TOO_LARGE = "PlanTooLarge"
 
 
-HELD: frozenset[PlanReason] = frozenset(
-    {PlanReason.WORKLOAD_POLICY_UNSUPPORTED, PlanReason.STRATEGY_UNSUPPORTED, PlanReason.SOURCE_KIND_UNSUPPORTED}
-)
+HELD: frozenset[PlanReason] = frozenset({PlanReason.WORKLOAD_POLICY_UNSUPPORTED, PlanReason.SOURCE_KIND_UNSUPPORTED})
 """Features that are unsupported or not enabled. Such a rollout is held and not planned."""
 
 

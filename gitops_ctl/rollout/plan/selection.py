@@ -43,6 +43,8 @@ def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str,
         ),
         key=lambda item: item.name,
     )
+    if plan.device:
+        return _select_named(selected, plan.device, namespace)
     problems = (*_check_selector(plan), *_check_count(selected, target_cap(plan, policy_cap)))
     canaries = {name: canary.name for canary in plan.canaries for name in canary.devices}
     return Selection(
@@ -50,7 +52,19 @@ def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str,
     )
 
 
+def _select_named(selected: list[Device], name: str, namespace: str) -> Selection:
+    """The only target of a plan is the canary of its cohort."""
+    if not selected:
+        message = f"this namespace has no device {name}, or it is retired"
+        return Selection((), {}, (PlanProblem(PlanReason.NO_TARGETS, message),))
+    cohort = selected[0].labels.get(COHORT, "")
+    unlabelled = PlanProblem(PlanReason.LABEL_MISSING, f"it lacks the label {COHORT}", device=f"{namespace}/{name}")
+    return Selection(tuple(selected), {name: cohort}, () if cohort else (unlabelled,))
+
+
 def _is_selected(plan: PlanSpec, device: Device) -> bool:
+    if plan.device:
+        return device.name == plan.device
     return plan.allow_all if plan.selector.is_empty else plan.selector.matches(device.labels)
 
 

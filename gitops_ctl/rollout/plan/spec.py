@@ -11,6 +11,8 @@ from gitops_ctl.fleet.policy.evaluate import Selector, parse_selector
 from gitops_ctl.fleet.policy.model import WorkloadDrain
 
 DRAIN: Final = "Drain"
+NO_REBOOT: Final = "NoReboot"
+"""The strategy that asks a device to activate a version for its next boot, without a reload."""
 MAX_TARGETS: Final = 100
 DEFAULT_AGE_S: Final = 300
 DEFAULT_CANARY_SOAK_S: Final = 600
@@ -58,11 +60,18 @@ class DomainBudget:
 
 @dataclass(frozen=True, slots=True)
 class PlanSpec:
-    """A parsed plan. `obj` is the raw JSON; `network` is None if the plan has no network gate."""
+    """A parsed plan.
+
+    Attributes:
+        obj: the raw JSON.
+        device: the name of the only target, or "" if `selector` decides. With it, `image_family` may be "".
+        network: None if the plan has no network gate.
+    """
 
     obj: JsonObject
     selector: Selector
     allow_all: bool
+    device: str
     max_targets: int
     sha256: str
     image_family: str
@@ -110,6 +119,7 @@ def parse_plan(obj: JsonObject) -> PlanSpec:
         obj=obj,
         selector=parse_selector(get_object(targets, "selector"), "/targets/selector"),
         allow_all=get_bool(targets, "allowAll"),
+        device=get_str(targets, "device"),
         max_targets=get_int(targets, "maxTargets", default=MAX_TARGETS),
         sha256=get_str(image, "sha256"),
         image_family=get_str(image, "imageFamily"),

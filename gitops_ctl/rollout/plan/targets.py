@@ -166,7 +166,7 @@ def freeze_target(target: ObservedTarget, context: PlanContext, *, source: Froze
         node_name=identity.node_name,
         node_uid=identity.node_uid,
         driver=DRIVER,
-        image_family=context.plan.image_family,
+        image_family=device.labels[names.IMAGE_FAMILY],
         source=source,
         cohort=cohort,
         worker_protocol=names.PROTOCOL,
@@ -201,7 +201,9 @@ def check_declared(target: ObservedTarget, context: PlanContext) -> Iterator[Pla
     if protection:
         yield PlanProblem(_PROTECTED[protection], "a disruption protection in the policy covers it")
     family = device.labels.get(names.IMAGE_FAMILY, "")
-    if family != plan.image_family:
+    if not family and not plan.image_family:
+        yield PlanProblem(PlanReason.LABEL_MISSING, f"it lacks the label {names.IMAGE_FAMILY}")
+    elif plan.image_family not in ("", family):
         message = f"its image family is {family or 'not set'}, but the plan's is {plan.image_family}"
         yield PlanProblem(PlanReason.IMAGE_FAMILY, message)
     missing = sorted(key for key in policy.required_keys if not device.labels.get(key))

@@ -8,7 +8,7 @@ from typing import Final
 
 from gitops_ctl.fleet.device import Preflight
 from gitops_ctl.rollout.plan.frozen import FrozenRollout
-from gitops_ctl.rollout.plan.spec import PlanSpec
+from gitops_ctl.rollout.plan.spec import NO_REBOOT, PlanSpec
 
 _SEGMENT: Final = re.compile(r"([0-9]+)[a-z]?")
 
@@ -20,6 +20,7 @@ class WarningReason(enum.StrEnum):
     AGE_WITHOUT_EFFECT = "ObservationAgeWithoutEffect"
     VERSION_STYLE = "VersionStyleDiffers"
     TRANSFER_TOO_LONG = "TransferExceedsTimeout"
+    MAY_RELOAD = "NoRebootMayReload"
     FLEET_BLOCKED = "FleetBlocksAdmission"
 
 
@@ -38,6 +39,12 @@ class PlanWarning:
 
 def plan_warnings(plan: PlanSpec, *, policy_freshness_s: int) -> Iterator[PlanWarning]:
     """Warn about plan values that do not have the effect they suggest."""
+    if plan.strategy == NO_REBOOT:
+        message = (
+            "a switch may reload although the strategy is NoReboot; if it does not, its next reload boots the new "
+            "version, and nothing verifies or commits that. PrepareOnly never reloads"
+        )
+        yield PlanWarning(WarningReason.MAY_RELOAD, message)
     soaks = (
         ("canarySoakSeconds", plan.canary_soak_s, plan.effective_canary_soak_s),
         ("waveSoakSeconds", plan.wave_soak_s, plan.effective_wave_soak_s),

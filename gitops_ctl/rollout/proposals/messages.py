@@ -29,11 +29,12 @@ def approval_text(
         allowed: the non-public networks that each device's worker accepts images from, by device name.
     """
     name = f"{rollout.namespace}/{rollout.name}"
+    family = rollout.plan.image_family or "not declared"
     lines = [
         f"Approve rollout {name}: {rollout.plan.target_version} on {len(rollout.targets)} devices",
         "Nothing starts until this is merged. Devices then start one by one, within the budgets, canaries first.",
         f"Plan hash: {rollout.plan_hash}",
-        f"Image: sha256 {rollout.plan.sha256}, family {rollout.plan.image_family}, strategy {rollout.plan.strategy}",
+        f"Image: sha256 {rollout.plan.sha256}, family {family}, strategy {rollout.plan.strategy}",
         f"Policy: {rollout.frozen.namespace}/{rollout.frozen.name}, epoch {rollout.effective.number}",
         *summarize_plan(rollout, allowed),
         *(f"Warning: {warning}" for warning in rollout_warnings(rollout, preflights)),

@@ -231,7 +231,9 @@ class TargetSteps:
             return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.recovery.outcome)
         if upgrade.is_failed:
             return self._progress(target, upgrade, TargetPhase.FAILED, upgrade.phase)
-        return self._progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed")
+        # Success alone would suggest that a staged device runs the target.
+        message = get_str(upgrade.status, "message") if upgrade.phase == "StagedForNextBoot" else ""
+        return self._progress(target, upgrade, TargetPhase.SUCCEEDED, "HealthGatePassed", message)
 
     def _running_progress(self, target: FrozenTarget, upgrade: Upgrade) -> TargetProgress:
         """An interrupted install is observed until its deadline, so show its message on what is unproven."""

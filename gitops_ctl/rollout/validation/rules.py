@@ -1,4 +1,4 @@
-"""Validates rollout, upgrade and device documents, for `gitops-ctl check` and for Syncs.
+"""Validates rollout and device documents, for `gitops-ctl check` and for Syncs.
 
 An invalid document holds its object but does not reject the commit. Checks that need the policy, the devices or a
 status are made by the planner, by `holds.py` or by the API server.
@@ -29,7 +29,6 @@ from gitops_ctl.fleet.strict_json import MalformedError
 from gitops_ctl.fleet.worker_revision import get_device_secrets
 
 ROLLOUT: Final = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
-UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
 DEVICE: Final = GroupKind(CISCO_GROUP, "CiscoDevice")
 
 STRICTEST_FRESHNESS_S: Final = 3600
@@ -52,7 +51,7 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
     """Validate an IOSXESoftwareRollout document."""
     # Import the planner only when there is a rollout to check.
     from gitops_ctl.rollout.plan.spec import parse_plan  # noqa: PLC0415
-    from gitops_ctl.rollout.plan.warnings import plan_warnings  # noqa: PLC0415
+    from gitops_ctl.rollout.plan.warnings import WarningReason, plan_warnings  # noqa: PLC0415
 
     plan = get_object(document.tree, "spec", "plan")
     yield from check_supported(plan)
@@ -64,20 +63,18 @@ def validate_rollout(document: Document) -> Iterator[ObjectDiagnostic]:
         pointer = f"{_PLAN}/health/network/requireNeighborsFull"
         yield ObjectDiagnostic(ErrorCode.RULE, message, pointer, "list them in requiredNeighbors", severity="warning")
     try:
-        warnings = [str(item) for item in plan_warnings(parse_plan(plan), policy_freshness_s=STRICTEST_FRESHNESS_S)]
+        warnings = list(plan_warnings(parse_plan(plan), policy_freshness_s=STRICTEST_FRESHNESS_S))
     except MalformedError:
         return  # schema validation reports it
     for warning in warnings:
-        yield ObjectDiagnostic(ErrorCode.RULE, warning, f"{_PLAN}/health", severity="warning")
+        field = "strategy" if warning.reason is WarningReason.MAY_RELOAD else "health"
+        yield ObjectDiagnostic(ErrorCode.RULE, str(warning), f"{_PLAN}/{field}", severity="warning")
 
 
 def check_supported(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
     """Yield a diagnostic for each unsupported feature of a plan."""
     if problem := find_release_problem(get_str(plan, "targetVersion")):
         yield ObjectDiagnostic(ErrorCode.RULE, problem, f"{_PLAN}/targetVersion", "choose a supported release")
-    if get_str(plan, "strategy") == "NoReboot":
-        message = "strategy NoReboot is not supported: an IOS-XE switch reboots when it is activated"
-        yield ObjectDiagnostic(ErrorCode.RULE, message, f"{_PLAN}/strategy", "use PrepareOnly or Reload")
     for index, source in enumerate(get_objects(plan, "image", "sources")):
         if "catalystCenter" in source:
             message = f"source {get_str(source, 'name')}: Catalyst Center sources are not supported"
@@ -123,12 +120,6 @@ def _check_source_priorities(plan: JsonObject) -> Iterator[ObjectDiagnostic]:
             yield ObjectDiagnostic(
                 ErrorCode.RULE, message, f"{_PLAN}/image/sources/{index}/priority", "change one priority", "warning"
             )
-
-
-def reject_upgrade(document: Document) -> Iterator[ObjectDiagnostic]:
-    """Reject an IOSXESoftwareUpgrade in Git."""
-    message = "only the manager creates upgrades; the cluster denies one from Git and no worker runs it"
-    yield ObjectDiagnostic(ErrorCode.RULE, message, hint="create an IOSXESoftwareRollout instead")
 
 
 def validate_device(document: Document) -> Iterator[ObjectDiagnostic]:

@@ -7,8 +7,8 @@ from gitops_ctl.device.gnoi.errors import UNIMPLEMENTED
 from gitops_ctl.device.outcome import CallAccepted, CallOutcome, CallRejected, CallUnknown
 from gitops_ctl.fleet.receipt import matches_target
 from gitops_ctl.fleet.upgrade import Upgrade
+from gitops_ctl.rollout.plan.spec import NO_REBOOT
 from gitops_ctl.rollout.worker.status import (
-    NO_REBOOT,
     PRESENT_BEFORE,
     SUCCESS_FIELDS,
     StatusPatch,

@@ -16,9 +16,6 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.claim_gate import ClaimGate
 from gitops_ctl.fleet.upgrade import STAGES, SUCCEEDED, Upgrade
 
-NO_REBOOT: Final = "NoReboot"
-"""The strategy that activates a version for the next boot, without a reload."""
-
 MARKER_FIELDS: Final = {
     "PrimaryInstall": "primarySupervisorInstallRequested",
     "StandbyInstall": "standbySupervisorInstallRequested",

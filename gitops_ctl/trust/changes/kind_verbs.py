@@ -17,6 +17,7 @@ from typing import Final
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.single_upgrade import UPGRADE
 from gitops_ctl.trust.changes.config_verbs import CONFIG_VERBS, IOSXE_CONFIG
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG, find_controller_config_verbs
 from gitops_ctl.trust.changes.model import WHOLE, KindVerbs, VerbFields, get_value, is_same_json
@@ -203,6 +204,7 @@ KIND_VERBS: Final = {
         ROLLOUT_VERBS,
         authorizes=dict.fromkeys(("approve", "activate", "recover"), ("/spec/plan",)),
         fields=ROLLOUT_VERBS.fields,
+        markers=(ROLLOUT.kind, UPGRADE.kind),  # the loader reads an upgrade as a rollout
     ),
     DEVICE: KindVerbs(find_device_verbs),
     IOSXE_CONFIG: CONFIG_VERBS,

@@ -43,16 +43,17 @@ _IMAGE_BYTES: Final = 4_000_000
 
 @dataclass(frozen=True, slots=True)
 class Release:
-    """A version to roll out. `plan` overrides fields of the example's plan."""
+    """A version to roll out. `plan` overrides fields of the example's plan. `device` names its only switch."""
 
     version: str
     build: str
     plan: JsonObject
+    device: str = ""
 
     @property
     def name(self) -> str:
         """Name of the rollout."""
-        return f"to-{self.version.replace('.', '-')}"
+        return f"{self.device}-to-{self.version.replace('.', '-')}".removeprefix("-")
 
     @property
     def file(self) -> str:
@@ -69,6 +70,7 @@ SECOND: Final = Release(
     "0.6021.1786157760",
     {"pauseAfterCanary": False, "budgets": {"maxConcurrentTransfers": 1, "maxUnavailable": 1}, "workloads": DRAIN},
 )
+SINGLE: Final = Release(SECOND.version, SECOND.build, {}, device="access-c3")
 
 
 def list_example_switches(failing: Mapping[str, tuple[str, ...]]) -> tuple[SwitchSpec, ...]:
@@ -120,6 +122,8 @@ def point_to_simulator(obj: JsonObject, ports: Mapping[str, SwitchPorts]) -> Jso
 
 def render_rollout(release: Release, image: ServedImage) -> str:
     """Render the example's rollout for a simulated image, with soak times of one second."""
+    if release.device:
+        return _render_upgrade(release, image)
     (example,) = load_example_documents(f"{_DIRECTORY}/rollouts/to-17-18.yaml")
     plan = get_object(example, "spec", "plan")
     source = {"name": "everywhere", "priority": 100, "url": image.url}
@@ -132,3 +136,16 @@ def render_rollout(release: Release, image: ServedImage) -> str:
     }
     metadata = {"name": release.name, "namespace": NAMESPACE}
     return yaml.safe_dump({**example, "metadata": metadata, "spec": {"plan": desired}}, sort_keys=False)
+
+
+def _render_upgrade(release: Release, image: ServedImage) -> str:
+    spec = {
+        "deviceRef": {"name": release.device},
+        "imageSource": {"url": image.url, "sha256": image.sha256.removeprefix("sha256:")},
+        "targetVersion": release.version,
+        "health": {"canarySoakSeconds": 1},
+    }
+    head = {"apiVersion": "ops.cisco.vk/v1alpha1", "kind": "IOSXESoftwareUpgrade"}
+    return yaml.safe_dump(
+        {**head, "metadata": {"name": release.name, "namespace": NAMESPACE}, "spec": spec}, sort_keys=False
+    )

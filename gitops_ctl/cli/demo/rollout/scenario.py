@@ -1,4 +1,4 @@
-"""The steps of `gitops-ctl demo rollout`: one rollout succeeds, and a failing switch stops a second.
+"""The steps of `gitops-ctl demo rollout`: a rollout succeeds, a second fails, and one switch is upgraded alone.
 
 The state of a switch is always checked on its simulator, not taken from the status.
 """
@@ -10,7 +10,7 @@ from typing import Final
 from gitops_ctl.cli.demo.driver import require
 from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
 from gitops_ctl.cli.demo.rollout.environment import FAILING, RolloutDriver
-from gitops_ctl.cli.demo.rollout.repository import FIRST, NAMESPACE, SECOND, Release, render_rollout
+from gitops_ctl.cli.demo.rollout.repository import FIRST, NAMESPACE, SECOND, SINGLE, Release, render_rollout
 from gitops_ctl.cli.demo.rollout.workload import HOSTS
 from gitops_ctl.cli.demo.rollout.workload import NAMESPACE as WORKLOAD_NAMESPACE
 from gitops_ctl.cli.demo.runner import Step
@@ -59,6 +59,7 @@ class RolloutScenario:
             f"After the canaries, {FAILING} fails to boot it, and the remaining switches are fenced",
             self.wait_for_failure,
         )
+        yield f"An IOSXESoftwareUpgrade for {SINGLE.device} alone needs the same approval", self.upgrade_one_switch
 
     async def show_inventory(self) -> None:
         demo = self._demo
@@ -138,6 +139,17 @@ class RolloutScenario:
         expected = {name: (SECOND if name in _CANARIES else FIRST).image.version for name in demo.switches.ports}
         require(demo.switches.read_versions() == expected, f"the switches run {demo.switches.read_versions()}")
 
+    async def upgrade_one_switch(self) -> None:
+        demo = self._demo
+        self._write_rollout(SINGLE)
+        await self._commit_rollout()
+        await self.review_plan(with_text=False)
+        await self.approve_plan()
+        await demo.wait_until(f"{SINGLE.device} is upgraded", self._has_succeeded)
+        self._require_touched(SINGLE.device)
+        version = demo.switches.read_versions()[SINGLE.device]
+        require(version == SINGLE.image.version, f"{SINGLE.device} runs {version}")
+
     # User actions.
 
     def _write_rollout(self, release: Release) -> None:
@@ -147,7 +159,8 @@ class RolloutScenario:
         self._demo.repository.write(release.file, render_rollout(release, switches.images[release.image.name]))
 
     async def _commit_rollout(self) -> None:
-        await self._demo.commit(f"Upgrade the access switches to {self._release.version}", author=NETWORK)
+        switches = self._release.device or "the access switches"
+        await self._demo.commit(f"Upgrade {switches} to {self._release.version}", author=NETWORK)
         await self._demo.wait_until("the plan is frozen", self._is_frozen)
 
     def _explain(self) -> None:

@@ -17,6 +17,7 @@ from gitops_ctl.device.preflight.netconf_checks import is_same_version
 from gitops_ctl.fleet.json_fields import get_strings
 from gitops_ctl.fleet.receipt import matches_target
 from gitops_ctl.fleet.upgrade import Upgrade
+from gitops_ctl.rollout.plan.spec import NO_REBOOT
 from gitops_ctl.rollout.worker.deadlines import (
     get_activation_deadline,
     get_install_deadline,
@@ -24,7 +25,7 @@ from gitops_ctl.rollout.worker.deadlines import (
     has_passed,
 )
 from gitops_ctl.rollout.worker.model import NeedsCommit, NeedsRollback
-from gitops_ctl.rollout.worker.status import INSTALL_STAGES, NO_REBOOT, SUCCESS_FIELDS, get_last_stage
+from gitops_ctl.rollout.worker.status import INSTALL_STAGES, SUCCESS_FIELDS, get_last_stage
 from gitops_ctl.rollout.worker.steps.observe import DeviceObservation
 
 REACHABLE: Final = "DeviceReachable"
@@ -235,11 +236,12 @@ def _evaluate_previous_version(
     """
     assert device.verified is not None
     failed, previous = device.verified.fail_message, device.running
-    is_staged = any(matches_target(version, upgrade.target_version) for version in device.install.value.pending)
-    if upgrade.strategy == NO_REBOOT and is_staged and device.install.is_complete and is_stable:
-        return EndUpgrade(
-            "StagedForNextBoot", "", f"the device runs {previous} and boots {upgrade.target_version} next", settled=True
-        )
+    if upgrade.strategy == NO_REBOOT and _is_staged(upgrade, device) and not (failed and has_rebooted(upgrade)):
+        # A Catalyst 9000 has let this call time out and reloaded later, so without a response the whole timeout is awaited.
+        message = f"the device runs {previous} and boots {upgrade.target_version} next"
+        if is_stable and (is_late or get_bool(upgrade.status, "noRebootActivationAccepted")):
+            return EndUpgrade("StagedForNextBoot", "", message, settled=True)
+        return KeepWaiting(f"{message}, but may still reload")
     if device.quiescence_problem:
         return (
             _fail_unproven("ActivationOutcomeUnknown", device.quiescence_problem)
@@ -255,6 +257,14 @@ def _evaluate_previous_version(
             return EndUpgrade("Failed", "WrongVersion", "; ".join(filter(None, parts)), settled=True)
         return EndUpgrade("RolledBack", "RolledBack", f"the device runs {previous}: {cause}", settled=True)
     return KeepWaiting(f"the device still runs {previous}")
+
+
+def _is_staged(upgrade: Upgrade, device: DeviceObservation) -> bool:
+    """Return True if the idle install manager has the target as pending, or has committed it ahead of the reload."""
+    state = device.install.value
+    staged = (*state.pending, *((state.running,) if state.committed else ()))
+    is_idle = device.install.is_complete and not state.operation and not state.timer
+    return is_idle and any(matches_target(version, upgrade.target_version) for version in staged)
 
 
 def evaluate_rollback(upgrade: Upgrade, device: DeviceObservation, *, now: datetime, may_commit: bool) -> StageVerdict:

@@ -20,6 +20,7 @@ from gitops_ctl.device.operational.queries import read_install_state
 from gitops_ctl.device.outcome import CallOutcome, CallUnknown
 from gitops_ctl.fleet.receipt import matches_target
 from gitops_ctl.fleet.upgrade import Upgrade
+from gitops_ctl.rollout.plan.spec import NO_REBOOT
 from gitops_ctl.rollout.worker import responses, status
 from gitops_ctl.rollout.worker.context import StepContext
 from gitops_ctl.rollout.worker.deadlines import get_install_deadline, get_install_timeout_s
@@ -50,7 +51,7 @@ async def send_activation(ctx: StepContext, observed: UpgradeObservation, stage:
     if not is_rollback and not matches_target(version, upgrade.target_version):
         message = f"the device validated {version or 'no version'}, but the plan has {upgrade.target_version}"
         return StepResult(finding=ClaimDenial("ValidatedVersionMismatch", message, is_final=True))
-    no_reboot = upgrade.strategy == status.NO_REBOOT and not is_rollback
+    no_reboot = upgrade.strategy == NO_REBOOT and not is_rollback
     is_claiming = False
     try:
         async with connect_gnoi(ctx.deps, ctx.access) as session:

@@ -16,6 +16,7 @@ from gitops_ctl.device.preflight.image_checks import check_target_not_running
 from gitops_ctl.device.preflight.netconf_checks import PreflightCheck
 from gitops_ctl.fleet.receipt import matches_target
 from gitops_ctl.fleet.upgrade import ACTIVATIONS, PREPARE_ONLY, Upgrade
+from gitops_ctl.rollout.plan.spec import NO_REBOOT
 from gitops_ctl.rollout.worker import status
 from gitops_ctl.rollout.worker.context import StepContext
 from gitops_ctl.rollout.worker.deadlines import get_install_timeout_s, get_readiness_deadline, has_passed
@@ -115,7 +116,7 @@ async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
         return _fail_preflight(ctx, upgrade, failed.reason, failed.message)
     if matches_target(device.full_running, target) and not device.quiescence_problem:
         return _succeed_without_change(ctx, upgrade, device.running)
-    if problem := _find_device_problem(device, checks):
+    if problem := _find_device_problem(upgrade, device, checks):
         return _fail_preflight(ctx, upgrade, *problem)
     patch = _describe_device(upgrade, device)
     if upgrade.is_preinstalled:
@@ -126,10 +127,15 @@ async def _check_device(ctx: StepContext, upgrade: Upgrade) -> StepResult:
     return StepResult(patch)
 
 
-def _find_device_problem(device: DeviceObservation, checks: tuple[PreflightCheck, ...]) -> tuple[str, str] | None:
+def _find_device_problem(
+    upgrade: Upgrade, device: DeviceObservation, checks: tuple[PreflightCheck, ...]
+) -> tuple[str, str] | None:
     assert device.verified is not None
     if failed := next((check for check in checks if check.is_blocking), None):
         return failed.reason, failed.message
+    if upgrade.strategy == NO_REBOOT and device.verified.individual_installs:
+        # Only its reload proves the standby's activation, and the active supervisor is not activated before that.
+        return "StrategyUnsupported", "NoReboot is not supported for supervisors that are activated one by one"
     problem = find_standby_problem(device.verified.standby) if device.verified.individual_installs else ""
     return ("StandbyUnavailable", problem) if problem else None
 

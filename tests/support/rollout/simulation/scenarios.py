@@ -3,9 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
-from unittest import mock
 
-from gitops_ctl.rollout.plan import freeze
 from tests.support.rollout.planning import ZONE
 from tests.support.rollout.simulation.environment import RolloutSimulation
 from tests.support.rollout.simulation.worker import NEW, THIRD
@@ -33,12 +31,6 @@ def _faulty(*faults: tuple[str, str], **members: Any) -> RolloutSimulation:
     for kind, on in faults:
         harness.switches["edge-1"].order(kind, on=on, **members)
     return harness
-
-
-def _no_reboot() -> RolloutSimulation:
-    """The planner refuses this strategy for IOS-XE; a plan that is frozen with it is carried out all the same."""
-    with mock.patch.object(freeze, "NO_REBOOT", ""):
-        return RolloutSimulation(1, strategy="NoReboot")
 
 
 def _two_rollouts() -> RolloutSimulation:
@@ -69,7 +61,7 @@ STORIES = (
         "Succeeded",
         ("Prepared", "Succeeded"),
     ),
-    Scenario("no_reboot", _no_reboot, "Succeeded", ("StagedForNextBoot",)),
+    Scenario("no_reboot", lambda: RolloutSimulation(1, strategy="NoReboot"), "Succeeded", ("StagedForNextBoot",)),
     Scenario("supervisors_one_by_one", _one(layout="individual", copies=False), "Succeeded", ("Succeeded",)),
     Scenario("supervisors_together", _one(layout="whole", effectAfterS=15.0), "Succeeded", ("Succeeded",)),
     Scenario("silent_switch", lambda: _faulty(*_LOST), "Succeeded", ("Succeeded",)),

@@ -64,6 +64,13 @@ def test_a_pause_takes_the_next_revision_and_leaves_the_rest_of_the_file_alone(a
     assert "git commit -S" in told
 
 
+def test_an_upgrade_for_one_device_is_controlled_like_a_rollout(api):
+    upgrade = DOCUMENT.replace("SoftwareRollout", "SoftwareUpgrade").replace("  plan:\n  ", "")
+    Path("rollout.yaml").write_text(upgrade)
+    assert run(["rollout", "cancel", "to-17-18"]) == 2
+    assert (spec()["control"]["cancel"], Path("rollout.yaml").read_text().startswith(upgrade)) == (True, True)
+
+
 def test_a_control_that_is_not_applied_yet_is_counted_on(api):
     live(api)
     assert run(["rollout", "pause", "to-17-18"]) == 2

@@ -363,7 +363,6 @@ def test_a_plan_is_frozen_under_a_neutral_control_only(control, ok):
             PlanReason.WORKLOAD_POLICY_UNSUPPORTED,
             id="drain",
         ),
-        pytest.param(rollout(strategy="NoReboot"), PlanReason.STRATEGY_UNSUPPORTED, id="no reboot"),
         pytest.param(
             rollout(sources=[{"name": "center", "priority": 1, "catalystCenter": {"image": "x"}}]),
             PlanReason.SOURCE_KIND_UNSUPPORTED,

@@ -23,7 +23,6 @@ from tests.support.api.rollouts import (
     an_approval,
     an_https_source,
     an_image,
-    an_upgrade,
     full_plan,
 )
 from tests.support.rollout.admission_harness import ACCOUNTS
@@ -151,11 +150,6 @@ def test_numbers_without_effect_are_warnings():
     assert [text.rpartition(" (")[2] for text in told] == ["SoakZeroUsesDefault)", "ObservationAgeWithoutEffect)"]
 
 
-def test_an_upgrade_does_not_come_from_git():
-    (result,) = said(an_upgrade())
-    assert result[2].startswith("only the manager creates upgrades")
-
-
 @pytest.mark.parametrize("identity", [" FOC1", "FOC1.", "FOC 1", "fóc1"])
 def test_an_identity_that_can_never_be_bound_is_refused_because_it_is_written_once(identity: str):
     (result,) = said(a_device(physicalIdentity=identity))
@@ -230,9 +224,14 @@ def _about_chassis(result: Iterable[Document]) -> list[Any]:
     return [problem for problem in validate_set(tuple(result)) if "physical identity" in problem.message]
 
 
-@pytest.mark.parametrize(("member", "value"), [("strategy", "NoReboot"), ("targetVersion", "17.06.05")])
-def test_what_the_planner_or_a_worker_always_refuses_is_an_error(member, value):
-    assert [item[1] for item in said(plan(**{member: value}))] == [f"/spec/plan/{member}"]
+def test_a_release_that_no_worker_supports_is_an_error():
+    assert [item[1] for item in said(plan(targetVersion="17.06.05"))] == ["/spec/plan/targetVersion"]
+
+
+def test_no_reboot_passes_with_a_warning_that_a_switch_may_reload():
+    obj = plan(strategy="NoReboot")
+    ((_, pointer, message),) = said(obj, severity="warning")
+    assert (said(obj), pointer, "NoRebootMayReload" in message) == ([], "/spec/plan/strategy", True)
 
 
 def test_a_gate_that_no_worker_can_satisfy_is_a_warning():

@@ -439,3 +439,22 @@ async def test_a_switch_that_reboots_although_it_should_not_is_verified_like_any
     harness.strategy = "NoReboot"
     status = await ended(harness)
     assert (status["phase"], status["runningVersion"]) == ("Succeeded", NEW)
+
+
+async def test_a_staging_without_a_response_holds_the_device_until_the_reboot_timeout(build):
+    harness = build(plan={"rebootTimeoutSeconds": 7200})
+    harness.strategy = "NoReboot"
+    harness.switch.order("drop", on="Activate:done")
+    assert (await ended(harness, hours=1.5))["phase"] == "Verifying"
+    assert harness.maintenance.held
+    await harness.run()
+    assert (harness.status["phase"], harness.mutations()) == ("StagedForNextBoot", ["Install", "Activate"])
+    assert_settled(harness)
+
+
+async def test_supervisors_that_are_activated_one_by_one_are_not_staged(build):
+    harness = build(layout="individual")
+    harness.strategy = "NoReboot"
+    status = await ended(harness)
+    assert (status["phase"], status["failureReason"]) == ("PreflightFailed", "StrategyUnsupported")
+    assert harness.mutations() == []

@@ -1,0 +1,73 @@
+"""Reads an IOSXESoftwareUpgrade in Git as the rollout for its one device.
+
+The loader converts it, so the trust policy, consents and Syncs see only a rollout, and no other path leads to a reload.
+Verdicts on old commits depend on the conversion, so the result for a given document must never change.
+
+It drops only the two deprecated fields. Approvals and controls keep their pointers, so commands and pull requests can
+edit either form. Unknown fields stay too, for the rollout's schema to report.
+"""
+
+from collections.abc import Mapping
+from typing import Final
+
+from gitops_ctl.api.names import OPS_GROUP
+from gitops_ctl.core.ids import GroupKind, GroupVersionKind
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+
+UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
+
+_CONVERTED: Final = ("deviceRef", "imageSource")
+_DEPRECATED: Final = ("resumePolicy", "maxRetries")
+_PLAN_FIELDS: Final = (
+    *("requestedBy", "requestedAt", "targetVersion", "strategy", "rollbackOnFailure", "maintenanceWindow"),
+    *("installTimeoutSeconds", "rebootTimeoutSeconds", "workloads", "health"),
+)
+_SOURCE_POINTERS: Final = (
+    ("/spec/plan/targets/device", "/spec/deviceRef/name"),
+    ("/spec/plan/targets/deviceRef", "/spec/deviceRef"),
+    ("/spec/plan/targets", "/spec/deviceRef"),
+    ("/spec/plan/image/sources/0", "/spec/imageSource"),
+    ("/spec/plan/image", "/spec/imageSource"),
+    ("/spec/plan", "/spec"),
+)
+
+
+def is_upgrade(obj: JsonObject) -> bool:
+    """Return True if the document is an IOSXESoftwareUpgrade."""
+    return obj.get("kind") == UPGRADE.kind and GroupVersionKind.from_object(obj).group == UPGRADE.group
+
+
+def convert_upgrade(obj: JsonObject) -> JsonObject:
+    """Return the rollout for an IOSXESoftwareUpgrade, and any other document unchanged."""
+    if not is_upgrade(obj):
+        return obj
+    spec = get_object(obj, "spec")
+    rest = {name: value for name, value in spec.items() if name not in (*_PLAN_FIELDS, *_CONVERTED, *_DEPRECATED)}
+    plan: dict[str, JsonValue] = {
+        **{name: spec[name] for name in _PLAN_FIELDS if name in spec},
+        # The plan's schema has no field of this name, so it is reported like any other unknown one.
+        **({"plan": rest.pop("plan")} if "plan" in rest else {}),
+        "targets": _build_targets(get_object(spec, "deviceRef")),
+        "image": _build_image(get_object(spec, "imageSource")),
+        "pauseAfterCanary": False,
+    }
+    return {**obj, "kind": "IOSXESoftwareRollout", "spec": {**rest, "plan": plan}}
+
+
+def _build_targets(reference: Mapping[str, JsonValue]) -> JsonObject:
+    unknown = {name: value for name, value in reference.items() if name != "name"}
+    return {"selector": {}, "device": reference.get("name", ""), **({"deviceRef": unknown} if unknown else {})}
+
+
+def _build_image(source: Mapping[str, JsonValue]) -> JsonObject:
+    location = {name: value for name, value in source.items() if name != "sha256"}
+    digest = {"sha256": source["sha256"]} if "sha256" in source else {}
+    return {**digest, "sources": [{"name": "default", "priority": 0, **location}]}
+
+
+def to_source_pointer(pointer: str) -> str:
+    """Return where a field of the rollout is written in the IOSXESoftwareUpgrade."""
+    for converted, written in _SOURCE_POINTERS:
+        if pointer == converted or pointer.startswith(f"{converted}/"):
+            return written + pointer.removeprefix(converted)
+    return pointer
