@@ -68,6 +68,7 @@ scheduling:
   #  reference-defaults: true
   #  require-drain-approval: true
   #  admission-checks: [provisioning]
+  #  model-namespaces: [serving]  # whoever may write a ModelDeployment there can run Pods there
 
 # Managed topology: a Node for each CiscoDevice, and software rollouts. Enabling it changes who may write Nodes.
 managedTopology:

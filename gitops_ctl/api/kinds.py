@@ -8,6 +8,7 @@ from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConf
 from gitops_ctl.api.cisco.rollout import IOSXESoftwareRollout
 from gitops_ctl.api.cisco.upgrade import IOSXESoftwareUpgrade
 from gitops_ctl.api.gitops.kinds import GITOPS_KINDS
+from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.gpustack.topology_source import TopologySource
 from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, WORKER_GROUP
 from gitops_ctl.api.schemas.crd import get_custom_kind
@@ -18,6 +19,7 @@ ALL_KINDS: tuple[type[Model], ...] = (
     *GITOPS_KINDS,
     *TALOS_KINDS,
     TopologySource,
+    ModelDeployment,
     CiscoDevice,
     IOSXESoftwareRollout,
     IOSXESoftwareUpgrade,
@@ -27,7 +29,7 @@ ALL_KINDS: tuple[type[Model], ...] = (
 )
 """Every kind that has a CRD, in the order in which the CRDs are generated."""
 
-OPTIONAL_KINDS: tuple[type[Model], ...] = (IOSXEConfig, NetworkController, NetworkControllerConfig)
+OPTIONAL_KINDS: tuple[type[Model], ...] = (ModelDeployment, IOSXEConfig, NetworkController, NetworkControllerConfig)
 """Kinds that the manager starts without, because `helm upgrade` installs no new CRD."""
 
 

@@ -76,7 +76,8 @@ def build_rbac(account: ServiceAccountRef, resources: Resources, options: RbacOp
     scopes: dict[str, dict[ObjectId, Resource]] = defaultdict(dict)
     for item, resource in resources.items():
         is_misplaced = resource.namespaced and not item.namespace and not options.cluster_wide
-        if item.group != GROUP and not is_misplaced and not is_guard(item, options.manager_namespace):
+        is_own = item.group == GROUP and item.kind != "ModelDeployment"
+        if not is_own and not is_misplaced and not is_guard(item, options.manager_namespace):
             scopes[item.namespace if resource.namespaced and not options.cluster_wide else ""][item] = resource
     objects: list[JsonObject] = []
     # The ClusterRole comes last, because it may revoke permissions that the Roles take over.

@@ -83,3 +83,11 @@ RESOURCE_FLAVOR: Final = _cluster_scoped(KUEUE_GROUP, KUEUE_VERSION, "ResourceFl
 TOPOLOGY: Final = _cluster_scoped(KUEUE_GROUP, KUEUE_VERSION, "Topology", "topologies")
 NODE_FEATURE: Final = _namespaced("nfd.k8s-sigs.io", "v1alpha1", "NodeFeature", "nodefeatures")
 TOPOLOGY_SOURCE: Final = _cluster_scoped(WORKER_GROUP, "v1alpha1", "TopologySource", "topologysources")
+
+# Model deployments
+MODEL_DEPLOYMENT: Final = _namespaced(GROUP, VERSION, "ModelDeployment", "modeldeployments")
+KUEUE_WORKLOAD: Final = _namespaced(KUEUE_GROUP, KUEUE_VERSION, "Workload", "workloads")
+LOCAL_QUEUE: Final = _namespaced(KUEUE_GROUP, KUEUE_VERSION, "LocalQueue", "localqueues")
+CSI_NODE: Final = _cluster_scoped("storage.k8s.io", "v1", "CSINode", "csinodes")
+NODE_MODEL_STORE: Final = _cluster_scoped(WORKER_GROUP, "v1alpha1", "NodeModelStore", "nodemodelstores")
+GPUSTACK_DEVICES: Final = _cluster_scoped(WORKER_GROUP, "v1alpha1", "Devices", "devices")

@@ -5,7 +5,7 @@ plans. The reconcilers communicate only through the cluster. Kueue and Node Feat
 removed at any time: work that needs them waits and is requeued when they are available.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 
 import structlog
@@ -26,6 +26,7 @@ from gitops_ctl.scheduling.flavors.index import FlavorIndex
 from gitops_ctl.scheduling.flavors.reconciler import FlavorReconciler
 from gitops_ctl.scheduling.informers import InformerManager
 from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.scheduling.profiles.devices import build_mirror_controller
 from gitops_ctl.scheduling.profiles.index import ProfileIndex
 from gitops_ctl.scheduling.profiles.reconciler import ProfileReconciler
 from gitops_ctl.scheduling.queues.migration import drain_age_s, is_draining
@@ -75,13 +76,13 @@ class SchedulingController(ManagedController):
             require_leader=require,
             options=self.options,
         )
-        self._topologies = TopologyReconciler(deps)
-        self._flavors = FlavorReconciler(deps)
+        self._topologies, self._flavors = TopologyReconciler(deps), FlavorReconciler(deps)
         self._profiles = ProfileReconciler(deps, self._topologies)
         self._queues = QueueReconciler(deps)
         self._sources = TopologySourceReconciler(self._build_source_deps(client, emit, require))
-        super().__init__(*self._build_controllers(client), informer_manager=self._informers.run)
-        self.work = WorkQueues(*self.queues.values())
+        wired = self._build_controllers(client)
+        super().__init__(*wired, *self._build_optional(deps, timing), informer_manager=self._informers.run)
+        self.work = WorkQueues(*(item.controller.queue for item in wired))
         self._handlers = EventHandlers(
             self.caches,
             self.work,
@@ -119,6 +120,19 @@ class SchedulingController(ManagedController):
                 ("clusterqueue", 2, self._queues.reconcile),
             )
         ]
+
+    def _build_optional(self, deps: SchedulingDependencies, timing: InformerTiming | None) -> Iterator[WiredController]:
+        """Yield the controllers that an option enables."""
+        client, require_leader, intervals = deps.client, deps.require_leader, self._intervals
+        if self.options.mirror_devices_profile:
+            yield build_mirror_controller(
+                client, self.caches.nodes, require_leader=require_leader, intervals=intervals, timing=timing
+            )
+        if namespaces := self.options.model_namespaces:
+            # Imported lazily, so that a manager without ModelDeployments does not pay for them.
+            from gitops_ctl.scheduling.deployments.controller import build_deployment_controllers  # noqa: PLC0415
+
+            yield from build_deployment_controllers(deps, namespaces, intervals=intervals, timing=timing)
 
     async def _reconcile_flavor(self, key: NamespacedName) -> float | None:
         requeue_after_s = await self._flavors.reconcile(key)

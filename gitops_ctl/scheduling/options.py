@@ -19,6 +19,7 @@ class SchedulingOptions:
         admission_checks: the names of the AdmissionChecks of every queue, in order.
         drain_warn_after_s: the seconds after which a drain is reported as stuck.
         write_rate: NodeFeature writes per second and source; 0 is unlimited.
+        model_namespaces: the namespaces in which ModelDeployments run; none disables their controller.
     """
 
     worker_namespace: str = WORKER_NAMESPACE
@@ -36,6 +37,8 @@ class SchedulingOptions:
     admission_checks: tuple[str, ...] = ()
     drain_when_no_flavors: bool = True
     write_rate: int = 0
+    model_namespaces: tuple[str, ...] = ()
+    mirror_devices_profile: bool = False
 
     @classmethod
     def upstream_defaults(cls) -> Self:

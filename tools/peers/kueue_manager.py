@@ -43,8 +43,8 @@ async def find_kueue_manager(*, progress: Progress) -> Path:
     return (await ProgramBuilder(progress=progress).ensure_programs((KUEUE_MANAGER,)))["kueue"]
 
 
-def manager_process(program: Path, *, kubeconfig: Path, directory: Path) -> ProcessSpec:
-    """Its process; configuration and certificates are written into `directory`."""
+def manager_process(program: Path, *, kubeconfig: Path, directory: Path, pods: bool = False) -> ProcessSpec:
+    """Its process; configuration and certificates are written into `directory`. `pods` adds the Pod integration."""
     configuration = {
         "apiVersion": "config.kueue.x-k8s.io/v1beta2",
         "kind": "Configuration",
@@ -53,7 +53,7 @@ def manager_process(program: Path, *, kubeconfig: Path, directory: Path) -> Proc
         "metrics": {"bindAddress": "0"},
         "webhook": {"host": ADDRESS, "port": PORT, "certDir": str(directory / "certificates")},
         "leaderElection": {"leaderElect": False},
-        "integrations": {"frameworks": ["batch/job"]},
+        "integrations": {"frameworks": ["batch/job", *(["pod"] if pods else [])]},
     }
     file = directory / "kueue.yaml"
     file.write_text(yaml.safe_dump(configuration))
@@ -62,7 +62,7 @@ def manager_process(program: Path, *, kubeconfig: Path, directory: Path) -> Proc
     return ProcessSpec("kueue-manager", (str(program), *flags), directory / "kueue-manager.log")
 
 
-def manager_objects() -> list[dict[str, Any]]:
+def manager_objects(*, pods: bool = False) -> list[dict[str, Any]]:
     """What has to be there before it starts, in the order in which it can be applied.
 
     Raises:
@@ -79,7 +79,7 @@ def manager_objects() -> list[dict[str, Any]]:
         },
         {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": {"clusterIP": ADDRESS, "ports": [port]}},
         *[_converting(tree) for tree in _load_objects(KUEUE_CRDS)],
-        *[_configured(tree) for tree in _load_objects(KUEUE_WEBHOOKS)],
+        *[_configured(tree, _GROUPS | {""} if pods else _GROUPS) for tree in _load_objects(KUEUE_WEBHOOKS)],
     ]
 
 
@@ -97,13 +97,13 @@ def _converting(definition: dict[str, Any]) -> dict[str, Any]:
     return definition
 
 
-def _configured(configuration: dict[str, Any]) -> dict[str, Any]:
+def _configured(configuration: dict[str, Any], groups: frozenset[str]) -> dict[str, Any]:
     """The configuration under its real name, with what concerns the kinds that are served here."""
     configuration["metadata"]["name"] = f"kueue-{configuration['metadata']['name']}"
     configuration["webhooks"] = [
         webhook
         for webhook in configuration["webhooks"]
-        if {group for rule in webhook["rules"] for group in rule["apiGroups"]} <= _GROUPS
+        if {group for rule in webhook["rules"] for group in rule["apiGroups"]} <= groups
     ]
     for webhook in configuration["webhooks"]:
         webhook["clientConfig"]["service"].update(_TARGET)

@@ -109,3 +109,125 @@ subjects:
   - kind: ServiceAccount
     name: {{ include "gitops-ctl.manager" . }}
     namespace: {{ .Release.Namespace | quote }}
+{{- $options := .Values.scheduling.options | default dict }}
+{{- $subjects := list (dict "kind" "ServiceAccount" "name" (include "gitops-ctl.manager" .) "namespace" .Release.Namespace) }}
+{{- if get $options "mirror-devices-profile" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-ctl-devices-profile
+  labels:
+    {{- include "gitops-ctl.labels" . | nindent 4 }}
+rules:
+  - apiGroups: [worker.gpustack.ai]
+    resources: [devices]
+    # patch is only for the profile label.
+    verbs: [list, watch, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: gitops-ctl-devices-profile
+  labels:
+    {{- include "gitops-ctl.labels" . | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: gitops-ctl-devices-profile
+subjects:
+  {{- toYaml $subjects | nindent 2 }}
+{{- end }}
+{{- with get $options "model-namespaces" }}
+{{- $reserved := concat (list $.Release.Namespace $.Values.scheduling.workerNamespace) $.Values.managedTopology.namespaces (include "gitops-ctl.controllerNamespaces" $ | fromJsonArray) }}
+{{- range $.Values.workers }}
+{{- $reserved = append $reserved .namespace }}
+{{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-ctl-models
+  labels:
+    {{- include "gitops-ctl.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [gitops-ctl.dev]
+    resources: [modeldeployments]
+    verbs: [get, list, watch]
+  - apiGroups: [gitops-ctl.dev]
+    resources: [modeldeployments/status]
+    verbs: [patch]
+  # An admission check applies to all Workloads of a queue, in any namespace, and each needs an answer.
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [workloads]
+    verbs: [list, watch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [workloads/status]
+    verbs: [patch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [admissionchecks]
+    resourceNames: [gitops-ctl-joint-admission]
+    verbs: [create, patch]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [admissionchecks/status]
+    resourceNames: [gitops-ctl-joint-admission]
+    verbs: [patch]
+  - apiGroups: [worker.gpustack.ai]
+    resources: [nodemodelstores]
+    verbs: [list]
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: gitops-ctl-models
+  labels:
+    {{- include "gitops-ctl.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: gitops-ctl-models
+subjects:
+  {{- toYaml $subjects | nindent 2 }}
+{{- range . }}
+{{- if has . $reserved }}
+{{- fail (printf "scheduling.options.model-namespaces: %s holds credentials of gitops-ctl, which a Pod could mount; use another namespace" .) }}
+{{- end }}
+---
+# Whoever may write a ModelDeployment in this namespace can run Pods in it, as with a Deployment.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: gitops-ctl-models
+  namespace: {{ . | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" $ | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list, watch, create, delete]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [workloads]
+    # patch is for parking.
+    verbs: [patch, delete]
+  - apiGroups: [kueue.x-k8s.io]
+    resources: [localqueues]
+    verbs: [get]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: gitops-ctl-models
+  namespace: {{ . | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" $ | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gitops-ctl-models
+subjects:
+  {{- toYaml $subjects | nindent 2 }}
+{{- end }}
+{{- end }}

@@ -7,9 +7,11 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.rules.annotations import register_annotation
 from gitops_ctl.documents.rules.document_rules import register_check, register_general_check
 from gitops_ctl.documents.rules.holds import register_hold
+from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 from gitops_ctl.scheduling.health import queue_pending_reason, source_pending_reason
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.scheduling.validation import rules
+from gitops_ctl.scheduling.validation.model_deployments import check_model_deployment
 from gitops_ctl.scheduling.validation.queues import (
     build_adoption_apply,
     build_initial_apply,
@@ -31,6 +33,7 @@ def register() -> None:
     """Register the rules, with default options, and the hooks, once per process."""
     register_check(CLUSTER_QUEUE, rules.check_queue_document)
     register_check(CONFIG_MAP, rules.check_config_map)
+    register_check(MODEL_DEPLOYMENT.gvk.group_kind, check_model_deployment)
     register_general_check(check_required_levels)
     rules.configure(SchedulingOptions())
     register_hold(CLUSTER_QUEUE, rules.check_stays_managed)

@@ -15,7 +15,7 @@ from gitops_ctl.cli.manager_hint import fetch_manager_hint
 from gitops_ctl.cli.network.status import format_controller_details, is_controller_pending, list_controller_summaries
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
-from gitops_ctl.cli.scheduling.status import is_running, topology_summaries
+from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
@@ -57,6 +57,7 @@ async def list_summaries(client: "KubeClient", *, namespace: str) -> list[JsonOb
     items += await list_config_summaries(client, namespace=namespace)
     items += await list_controller_summaries(client, namespace=namespace)
     items += await rollout_summaries(client, namespace=namespace)
+    items += await list_model_summaries(client, namespace=namespace)
     # Scheduling objects are cluster-scoped, so they are shown only for all namespaces.
     return items if namespace else [*items, *await topology_summaries(client)]
 

@@ -14,6 +14,7 @@ import click
 
 from gitops_ctl.api.patterns import LABEL, MESSAGES
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.scheduling.deployments.names import JOINT_CHECK
 from gitops_ctl.scheduling.names import WORKER_NAMESPACE
 from gitops_ctl.scheduling.options import SchedulingOptions
 
@@ -111,6 +112,14 @@ _FLAGS: Final = (
         help="AdmissionCheck to add to every queue; can be repeated, and the order is kept.  [default: none]",
     ),
     _boolean_flag("drain-when-no-flavors", "Drain a queue when all of its flavors are gone.  [default: yes]"),
+    click.option(
+        "--model-namespaces",
+        type=_Namespace(),
+        multiple=True,
+        metavar="NAME",
+        help="Namespace in which to create the Pods of ModelDeployments; can be repeated.  [default: none]",
+    ),
+    _boolean_flag("mirror-devices-profile", "Copy each Node's profile to its GPUStack Devices object.  [default: no]"),
 )
 
 _REFERENCE: Final = click.option(
@@ -195,7 +204,11 @@ def _build_options(given: Mapping[str, Any]) -> SchedulingOptions:
     seconds: int | None = given.get("drain_warn_after")
     if seconds is not None:
         chosen["drain_warn_after_s"] = seconds
-    if checks := given.get("admission_checks"):
+    checks = tuple(given.get("admission_checks") or ())
+    if namespaces := given.get("model_namespaces"):
+        chosen["model_namespaces"] = tuple(namespaces)
+        checks += () if JOINT_CHECK in checks else (JOINT_CHECK,)
+    if checks:
         chosen["admission_checks"] = checks
     return replace(base, **chosen)
 
@@ -214,5 +227,8 @@ _NAMES: Final = (
     "require_drain_approval",
     "mixed_on_node",
     "drain_when_no_flavors",
+    "mirror_devices_profile",
 )
-_FLAG_NAMES: Final = frozenset({*_NAMES, "reference_defaults", "drain_warn_after", "admission_checks"})
+_FLAG_NAMES: Final = frozenset(
+    {*_NAMES, "reference_defaults", "drain_warn_after", "admission_checks", "model_namespaces"}
+)

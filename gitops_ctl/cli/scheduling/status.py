@@ -1,4 +1,4 @@
-"""Summaries of TopologySources and managed ClusterQueues for `gitops-ctl status`."""
+"""Summaries of TopologySources, managed ClusterQueues and ModelDeployments for `gitops-ctl status`."""
 
 from datetime import datetime
 from typing import TYPE_CHECKING, Final
@@ -9,6 +9,7 @@ from gitops_ctl.cli.scheduling.inputs import SOURCES, kueue_path
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.duration import format_duration
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 from gitops_ctl.scheduling.queues.migration import CONDITION, drain_age_s, is_draining
 from gitops_ctl.scheduling.queues.model import PHASE, ManagedQueue, is_managed
 
@@ -16,7 +17,8 @@ if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 QUEUE_KIND: Final = "ClusterQueue"
-_RUNNING: Final = "Migrating"
+_MODEL_KIND: Final = MODEL_DEPLOYMENT.gvk.kind
+_RUNNING: Final = ((QUEUE_KIND, "Migrating"), (_MODEL_KIND, "Starting"), (_MODEL_KIND, "Updating"))
 
 
 async def topology_summaries(client: "KubeClient") -> list[JsonObject]:
@@ -31,9 +33,32 @@ async def topology_summaries(client: "KubeClient") -> list[JsonObject]:
     return [*sources, *queues]
 
 
+async def list_model_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
+    """Return summaries of the ModelDeployments; none if the kind is not installed or readable."""
+    return [summarize_model(obj) for obj in await list_visible_objects(client, MODEL_DEPLOYMENT.path(namespace))]
+
+
 def is_running(item: JsonObject) -> bool:
-    """Return True if the summary is that of a queue with a running drain, which is not a failure."""
-    return get_str(item, "kind") == QUEUE_KIND and get_str(item, "reason") == _RUNNING
+    """Return True for a queue that drains or a ModelDeployment whose Pods start. Neither is a failure."""
+    return (get_str(item, "kind"), get_str(item, "reason")) in _RUNNING
+
+
+def summarize_model(obj: JsonObject) -> JsonObject:
+    """Return the stable JSON summary of one ModelDeployment."""
+    status, ready = get_object(obj, "status"), get_ready_condition(obj)
+    return {
+        "kind": _MODEL_KIND,
+        "namespace": get_str(obj, "metadata", "namespace"),
+        "name": get_str(obj, "metadata", "name"),
+        "ready": get_str(ready, "status", default="Unknown"),
+        "reason": get_str(ready, "reason"),
+        "message": get_str(ready, "message", default="no status yet; the manager needs --model-namespaces"),
+        "revision": "",
+        "since": get_str(ready, "lastTransitionTime"),
+        "roles": list(get_objects(status, "roles")),
+        "waiting": list(get_objects(status, "waiting")),
+        "conditions": list(get_objects(status, "conditions")),
+    }
 
 
 def source_summary(obj: JsonObject) -> JsonObject:

@@ -22,6 +22,7 @@ from tests.support.api.documents import (
     an_inventory,
     with_status,
 )
+from tests.support.api.model_deployments import build_full_deployment
 from tests.support.api.network_controllers import a_full_controller, a_full_controller_config
 from tests.support.api.proposals import a_full_proposal
 from tests.support.api.rollouts import a_full_rollout
@@ -141,6 +142,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
         **full_talos_objects(),
         "Proposal": a_full_proposal(),
         "TopologySource": a_full_topology_source(),
+        "ModelDeployment": build_full_deployment(),
         "CiscoDevice": a_full_device(),
         "IOSXESoftwareRollout": a_full_rollout(),
         "IOSXESoftwareUpgrade": a_full_upgrade(),

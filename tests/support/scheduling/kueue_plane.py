@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.local.cluster.kwok import Kwok
 from gitops_ctl.local.processes import read_log_tail
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.runner.processes import until
@@ -37,22 +38,37 @@ class KueuePlane:
 
     plane: ControlPlaneHandle
     manager: PeerProcess
+    has_kwok: bool
 
     def add_node(self, name: str, labels: dict[str, str], *, cpu: int = 4) -> None:
         """A ready Node."""
-        add_node(self.plane, name, labels, cpu=cpu, kwok=False)
+        add_node(self.plane, name, labels, cpu=cpu, kwok=self.has_kwok)
 
 
 @pytest.fixture(scope="module")
 def kueue_plane(kueue_manager: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[KueuePlane]:
     """The manager serves its webhooks; import this into a test module."""
-    directory = tmp_path_factory.mktemp("kueue")
-    options = ControlPlaneOptions(durable=False, controllers=False, audit=True, service_range=SERVICE_RANGE)
-    plane = started_plane(directory / "plane", options)
+    yield from _run(kueue_manager, tmp_path_factory.mktemp("kueue"), None)
+
+
+@pytest.fixture(scope="module")
+def kueue_pod_plane(kueue_manager: Path, kwok: Kwok, tmp_path_factory: pytest.TempPathFactory) -> Iterator[KueuePlane]:
+    """Like `kueue_plane`, with Kueue's Pod integration, the scheduler, the controller-manager and kwok."""
+    yield from _run(kueue_manager, tmp_path_factory.mktemp("kueue"), kwok)
+
+
+def _run(program: Path, directory: Path, kwok: Kwok | None) -> Iterator[KueuePlane]:
+    pods = kwok is not None
+    options = ControlPlaneOptions(
+        durable=False, controllers=pods, nodes=int(pods), audit=True, service_range=SERVICE_RANGE
+    )
+    plane = started_plane(directory / "plane", options, kwok=kwok)
     user = plane.kubeconfig_for("kueue", ("system:masters",))
-    made = KueuePlane(plane, PeerProcess(manager_process(kueue_manager, kubeconfig=user, directory=directory)))
+    made = KueuePlane(
+        plane, PeerProcess(manager_process(program, kubeconfig=user, directory=directory, pods=pods)), pods
+    )
     try:
-        _install(plane)
+        _install(plane, pods=pods)
         made.manager.start()
         _mount(plane, directory / "certificates")
         made.manager.until_says("Starting workers")
@@ -64,8 +80,8 @@ def kueue_plane(kueue_manager: Path, tmp_path_factory: pytest.TempPathFactory) -
         stopped_plane(plane)
 
 
-def _install(plane: ControlPlaneHandle) -> None:
-    trees = manager_objects()
+def _install(plane: ControlPlaneHandle, *, pods: bool) -> None:
+    trees = manager_objects(pods=pods)
     definitions = [obj for obj in trees if obj["kind"] == "CustomResourceDefinition"]
     for obj in trees:
         if obj["kind"] != "CustomResourceDefinition":

@@ -260,6 +260,7 @@ COLUMNS = {
     "TalosOperation": ["Cluster", "Kind", "Target", "Phase", "Step", "Age"],
     "TalosConfigPatch": ["Cluster", "Age"],
     "TopologySource": ["Kind", "Revision", "Ready"],
+    "ModelDeployment": ["Ready", "Reason", "Queue", "Age"],
     "CiscoDevice": ["Driver", "Address", "Phase", "Node", "Topology", "Age"],
     "IOSXESoftwareRollout": ["Target", "Phase", "Planned", "Succeeded", "Failed", "Age"],
     "IOSXESoftwareUpgrade": ["Device", "Target", "Phase", "Running", "Age"],

@@ -109,6 +109,8 @@ def test_every_option_can_be_given():
         "--admission-checks=a",
         "--no-drain-when-no-flavors",
         "--write-rate=20",
+        "--model-namespaces=serving",
+        "--mirror-devices-profile",
     )
     assert result == SchedulingOptions(
         worker_namespace="topology",
@@ -123,9 +125,11 @@ def test_every_option_can_be_given():
         require_drain_approval=True,
         drain_warn_after_s=3600,
         mixed_on_node=False,
-        admission_checks=("b", "a"),
+        admission_checks=("b", "a", "gitops-ctl-joint-admission"),
         drain_when_no_flavors=False,
         write_rate=20,
+        model_namespaces=("serving",),
+        mirror_devices_profile=True,
     )
     default = SchedulingOptions()
     assert all(getattr(result, field.name) != getattr(default, field.name) for field in fields(SchedulingOptions))
