@@ -45,6 +45,7 @@ nav:
           - howto/migrate.md
           - howto/rights.md
           - howto/operate.md
+          - howto/shards.md
       - Commits and consent:
           - howto/refused-commit.md
           - howto/give-consent.md

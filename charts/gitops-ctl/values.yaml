@@ -9,6 +9,9 @@ imagePullSecrets: []
 # One replica is enough: a new Pod stands by until the old one releases the Lease.
 replicas: 1
 
+# Above 1, all replicas are active and split the GitSources. Use about four shards for each replica.
+shards: 1
+
 # Namespaces that have their own GitSources and Syncs. In each, the manager may impersonate only the listed
 # ServiceAccounts and read only the listed Secrets and ConfigMaps. These ServiceAccounts are also the ones that may
 # write authorizing annotations.
@@ -113,7 +116,7 @@ admission:
   selfManaged: false
 
 # A Service for push webhooks, which only trigger an immediate poll. Terminate TLS in front of it. A standby replica
-# responds with 503, so with more than one replica some pushes wait for the next poll.
+# responds with 503, so with more than one replica and no shards some pushes wait for the next poll.
 webhook:
   enabled: false
   port: 80

@@ -10,7 +10,6 @@ from contextlib import suppress
 from typing import Any, Final, Protocol
 
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.kube.runtime.leader_election import LeaderElector
 from gitops_ctl.telemetry.logs import get_logger
 
 FLUSH_S: Final = 3.0
@@ -19,15 +18,27 @@ FLUSH_S: Final = 3.0
 log = get_logger(__name__)
 
 
+class Leadership(Protocol):
+    """The right to write: one Lease, or the Leases of a replica of a sharded manager."""
+
+    identity: str
+    leading: asyncio.Event
+    lost: asyncio.Event
+
+    def require(self) -> None: ...
+
+    async def run(self) -> None: ...
+
+    async def release(self) -> None: ...
+
+
 class LeaderWork(Protocol):
     """Runs until one of the `until` tasks ends, then finishes the work in progress."""
 
     def __call__(self, *, until: list["asyncio.Task[Any]"]) -> Awaitable[None]: ...
 
 
-async def run_as_leader(
-    leader: LeaderElector, *, work: LeaderWork, events: EventRecorder, shutdown: asyncio.Event
-) -> int:
+async def run_as_leader(leader: Leadership, *, work: LeaderWork, events: EventRecorder, shutdown: asyncio.Event) -> int:
     """Run `work` while holding the Lease, and return 0 after a shutdown or 1 if the Lease was lost.
 
     Exceptions from `work` propagate.

@@ -20,6 +20,28 @@ class Runnable(Protocol):
     def stop(self) -> None: ...
 
 
+class DeferredRunnable:
+    """Runs a controller from the moment that `start` is set."""
+
+    def __init__(self, inner: Runnable, *, start: asyncio.Event) -> None:
+        self._inner, self._start = inner, start
+        self._stopped = asyncio.Event()
+
+    async def run(self) -> None:
+        waits = [asyncio.create_task(event.wait()) for event in (self._start, self._stopped)]
+        try:
+            await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
+        finally:
+            for wait in waits:
+                wait.cancel()
+        if not self._stopped.is_set():
+            await self._inner.run()
+
+    def stop(self) -> None:
+        self._stopped.set()
+        self._inner.stop()
+
+
 async def run_unless_shutdown(shutdown: asyncio.Event, *, step: Awaitable[T]) -> T:
     """Await a startup step that may hang on the API server, unless a shutdown is requested first.
 

@@ -1,7 +1,7 @@
 """The manager process: all controllers, their HTTP endpoints and leader election.
 
 At startup the manager checks the CRDs, opens its endpoints, and then waits for the Lease. A process that loses the
-Lease stops writing and exits with 1; it never leads again.
+Lease stops writing and exits with 1; it never leads again. With `--shards`, several processes are active (`app.shards`).
 """
 
 import asyncio
@@ -15,7 +15,7 @@ from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
 from gitops_ctl.app.crds import require_crds
 from gitops_ctl.app.domain_metrics import measure_domains
-from gitops_ctl.app.leader import run_as_leader
+from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import MeasuredGit, build_refresher
 from gitops_ctl.app.rendering import RenderOptions
@@ -32,6 +32,7 @@ from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
 from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.sharding.coordinator import ShardCoordinator
 from gitops_ctl.source.webhook import build_webhook_app
 from gitops_ctl.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
 from gitops_ctl.telemetry.metrics import Metrics
@@ -56,6 +57,7 @@ class ManagerSettings:
     rollouts: RolloutIntervals
     network: NetworkOptions | None = None
     render: RenderOptions | None = None
+    shards: int = 1
 
 
 async def run_manager(settings: ManagerSettings) -> int:
@@ -68,10 +70,7 @@ async def run_manager(settings: ManagerSettings) -> int:
     prepare_cache(settings.cache)
     config = await load_cluster(settings.kubeconfig, settings.context, allow_exec=False)
     # Leader election needs its own client: the controllers' client writes only while the Lease is held.
-    unguarded = KubeClient(config, component="lease")
-    leader = LeaderElector(
-        unguarded, namespace=settings.namespace, name=MANAGER_LEASE, identity=settings.identity, timing=settings.lease
-    )
+    leader = _build_leadership(KubeClient(config, component="lease"), settings)
     async with KubeClient(config, component="manager", require_leader=leader.require) as client:
         await run_unless_shutdown(shutdown, step=require_crds(client))
         events = EventRecorder(client, instance=settings.identity, require_leader=leader.require)
@@ -94,16 +93,32 @@ async def run_manager(settings: ManagerSettings) -> int:
         try:
             async with AsyncExitStack() as stack:
                 await run_unless_shutdown(shutdown, step=stack.enter_async_context(controllers.syncs))
+                work = _build_work(controllers, leader, metrics)
                 async with _build_endpoints(
                     settings, leader=leader, controllers=controllers, client=client, metrics=metrics
                 ):
-                    return await run_as_leader(
-                        leader, work=partial(run_controllers, controllers), events=events, shutdown=shutdown
-                    )
+                    return await run_as_leader(leader, work=work, events=events, shutdown=shutdown)
         finally:
             lag.cancel()
             await asyncio.gather(lag, return_exceptions=True)
             await transport.close()
+
+
+def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadership:
+    namespace, identity, timing = settings.namespace, settings.identity, settings.lease
+    if settings.shards == 1:
+        return LeaderElector(client, namespace=namespace, name=MANAGER_LEASE, identity=identity, timing=timing)
+    return ShardCoordinator(client, namespace=namespace, identity=identity, count=settings.shards, timing=timing)
+
+
+def _build_work(controllers: Controllers, leader: Leadership, metrics: Metrics) -> LeaderWork:
+    if not isinstance(leader, ShardCoordinator):
+        return partial(run_controllers, controllers)
+    from gitops_ctl.app.shards import ShardedControllers  # noqa: PLC0415 - keeps a manager without shards small
+
+    sharded = ShardedControllers(controllers, leader)
+    sharded.instrument(metrics)
+    return sharded.run
 
 
 def prepare_cache(directory: Path) -> None:
@@ -125,7 +140,7 @@ def prepare_cache(directory: Path) -> None:
 
 
 def _build_endpoints(
-    settings: ManagerSettings, *, leader: LeaderElector, controllers: Controllers, client: KubeClient, metrics: Metrics
+    settings: ManagerSettings, *, leader: Leadership, controllers: Controllers, client: KubeClient, metrics: Metrics
 ) -> Endpoints:
     apps = {"health": (build_health_app(is_ready=lambda: not leader.lost.is_set()), settings.health)}
     if settings.metrics:
@@ -140,10 +155,10 @@ def _build_endpoints(
     if settings.webhook:
         app = build_webhook_app(
             get_secret=controllers.sources.reconciler.get_webhook_secret,
-            trigger=controllers.sources.request_poll,
+            trigger=(leader if isinstance(leader, ShardCoordinator) else controllers.sources).request_poll,
             clock=client.clock,
         )
-        # Only the leader knows the sources; a standby would treat every delivery as forged.
+        # Only an active manager knows the sources; a standby would treat every delivery as forged.
         add_availability_guard(
             app, is_available=lambda: leader.leading.is_set() and controllers.sources.informer.settled.is_set()
         )
@@ -151,7 +166,7 @@ def _build_endpoints(
     return Endpoints(apps)
 
 
-def _instrument(metrics: Metrics, controllers: Controllers, leader: LeaderElector) -> None:
+def _instrument(metrics: Metrics, controllers: Controllers, leader: Leadership) -> None:
     queues = {
         "gitsource": controllers.sources.queue,
         "sync": controllers.syncs.queue,

@@ -175,7 +175,10 @@ class ValuesLookup:
 
     def _resolve_revision(self, namespace: str, source: JsonObject) -> tuple[str, OpenSnapshot]:
         """Return the commit to search and a function that opens its clone."""
-        revision = self._revisions.get(NamespacedName(namespace, get_str(source, "metadata", "name")))
+        key = NamespacedName(namespace, get_str(source, "metadata", "name"))
+        if not self._revisions.request_current(key):
+            raise NotFound("its source has not been read yet", subject=key.name)
+        revision = self._revisions.get(key)
         if revision is not None and revision.effects_allowed:
             return revision.commit, lambda: self._clones.lease_path(revision.store_path)
         if "trust" in get_object(source, "spec"):

@@ -143,6 +143,8 @@ class ErrorCode(enum.Enum):
     # 217x: sync windows and decryption
     WINDOW_CLOSED = ErrorSpec(2170, "window-closed", "WindowClosed", "wait for the time that the message names, or change spec.windows")
     DECRYPTION_FAILED = ErrorSpec(2171, "decryption-failed", "DecryptionFailed", "put the age key of a recipient into the Secret that spec.decryption names")
+    SHARD_CHANGED = ErrorSpec(2200, "shard-changed", "ShardChanged", "no action needed: the manager of the new shard continues")
+    SOURCE_NOT_FOLLOWED = ErrorSpec(2201, "source-not-followed", "SourceNotFollowed", "make the accepted commit fetchable for every replica of the manager")
 
     # 30xx: Git transport
     URL_REFUSED = ErrorSpec(3001, "url-refused", "UrlRefused", "use https://host/path or ssh://user@host/path")

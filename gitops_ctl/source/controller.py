@@ -23,6 +23,7 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.source.clones import get_tenant, list_clones
 from gitops_ctl.source.dependencies import GitSourceDependencies, SourceGit
+from gitops_ctl.source.follower import FollowerHooks, SourceFollower
 from gitops_ctl.source.forge_reviews import build_reader_factory
 from gitops_ctl.source.reconciler import GitSourceReconciler
 from gitops_ctl.trust.provenance import AcceptedRevisions
@@ -89,6 +90,7 @@ class GitSourceController(ManagedController):
             http=http,
             apps=apps,
         )
+        self._deps, self._documents = deps, documents
         self.reconciler = GitSourceReconciler(
             deps,
             lookup=self._informer.cache.get,
@@ -110,6 +112,12 @@ class GitSourceController(ManagedController):
         """Poll a source immediately, as a webhook delivery requests."""
         self.reconciler.request_poll(source)
         self.queue.add(source, urgent=True)
+
+    def build_follower(self, hooks: FollowerHooks) -> SourceFollower:
+        """Return a controller that publishes the revisions of other replicas' sources, using the same caches."""
+        return SourceFollower(
+            self._deps, self._informer, hooks, documents=self._documents, allow_file=self._options.allow_file
+        )
 
     def _list_sources(self) -> Iterator[JsonObject]:
         return (obj for _, obj in self._informer.cache.items())

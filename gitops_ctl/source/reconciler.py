@@ -14,7 +14,7 @@ from typing import Final
 import structlog
 
 from gitops_ctl.api.gitops.kinds import GitSource, parse_git_source
-from gitops_ctl.api.names import FIELD_MANAGER_STATUS, POLICY_PATH
+from gitops_ctl.api.names import FIELD_MANAGER_STATUS
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.duration import to_seconds
@@ -25,19 +25,14 @@ from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.forge import credentials
 from gitops_ctl.forge.github_app import discard_if_rejected
 from gitops_ctl.git.remote.transport import FetchRequest, RemoteTip
-from gitops_ctl.git.tree import TreeLimits
-from gitops_ctl.git.url import parse_url
 from gitops_ctl.kube.runtime.expectations import has_reached
 from gitops_ctl.kube.runtime.status import swap_status
 from gitops_ctl.source.acceptance import (
     apply_offline_verdict,
-    apply_verdict,
-    build_range_request,
     clear_verdict,
     observe_tip,
 )
-from gitops_ctl.source.clones import get_ref, get_tenant, list_needed_objects
-from gitops_ctl.source.dependencies import GitSourceDependencies, add_remote_settings, read_pull_evidence
+from gitops_ctl.source.dependencies import GitSourceDependencies, add_remote_settings
 from gitops_ctl.source.events import emit_events
 from gitops_ctl.source.model import SourceSnapshot
 from gitops_ctl.source.plan import (
@@ -55,12 +50,11 @@ from gitops_ctl.source.restore import (
     parse_silence_s,
     parse_snapshot,
 )
+from gitops_ctl.source.revision import build_local_request, collect_garbage, publish_revision, verify_tip
 from gitops_ctl.source.state import SLOW_S, GitSourceContext, GitSourceState, PollResult, SourceOutdated, has_slot
 from gitops_ctl.source.status import IN_PROGRESS, build_status, format_error
-from gitops_ctl.source.verify import SourceCaches, VerificationResult, has_commits, is_intact, verify_source
-from gitops_ctl.source.verify_with_reviews import verify_with_reviews
-from gitops_ctl.trust.chain import VERIFIER_VERSION, RangeRequest, VerdictCache
-from gitops_ctl.trust.provenance import AcceptedRevision
+from gitops_ctl.source.verify import SourceCaches, has_commits, is_intact
+from gitops_ctl.trust.chain import VERIFIER_VERSION, VerdictCache
 
 PROGRESS_EVERY_S: Final = 10.0
 """The minimum interval between progress updates while a long range is verified."""
@@ -123,6 +117,18 @@ class GitSourceReconciler:
         else:
             revisions.withdraw(key, reason=_NOT_ACCEPTED)
         if state.lease is not None:
+            state.lease.close()
+
+    def interrupt(self, key: NamespacedName) -> None:
+        """Make a running reconcile stop waiting for the server."""
+        if (state := self._states.get(key)) is not None:
+            state.mark_outdated()
+
+    def forget(self, key: NamespacedName) -> None:
+        """Return to the state before the source was first reconciled. No reconcile of it may be running."""
+        state = self._states.pop(key, None)
+        self._deps.revisions.withdraw(key)
+        if state is not None and state.lease is not None:
             state.lease.close()
 
     def request_poll(self, key: NamespacedName) -> None:
@@ -203,7 +209,7 @@ class GitSourceReconciler:
                 revisions.withdraw(key, reason=_NOT_TRUSTED)
         elif result.verified is not None and result.request is not None:
             state.verdict_key = ()
-            self._publish(context.obj, result, state=state)
+            publish_revision(self._deps, context.obj, result, state=state)
             if result.is_final and snapshot.observed is not None:
                 tip = RemoteTip(snapshot.observed.revision, result.verified.tag)
                 state.verdict_key = _get_verdict_key(state, tip, clone=result.request.repository)
@@ -306,7 +312,9 @@ class GitSourceReconciler:
         return min(delay_s, PENDING_RETRY_S) if snapshot.pending else delay_s
 
     async def _poll(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult:
-        request = await add_remote_settings(self._deps, context.source, self._build_local_request(context))
+        request = await add_remote_settings(
+            self._deps, context.source, build_local_request(self._deps, context, allow_file=self._allow_file)
+        )
         with discard_if_rejected(self._deps.apps, request.credentials.password if request.credentials else ""):
             return await self._poll_remote(context, snapshot, request)
 
@@ -329,27 +337,13 @@ class GitSourceReconciler:
                 return PollResult(snapshot)
         fetched = await state.call_remote(partial(git.fetch, request))
         state.last_success_s = self._deps.clock.boot_s()
-        request = await self._collect_garbage(context, request)
+        request = await collect_garbage(self._deps, context, request, sources=self._sources())
         tip = RemoteTip(fetched.tip, fetched.tag)
         snapshot = observe_tip(snapshot, commit=fetched.tip, now=self._deps.clock.wall())
         # Without trust, keep the record, so that a rewind is still detected if the same root returns.
         if not snapshot.trusted or state.verdict_key == _get_verdict_key(state, tip, clone=request.repository):
             return PollResult(snapshot)
-        return await self._verify(context, request, tip=tip, snapshot=snapshot, is_polled=True)
-
-    def _build_local_request(self, context: GitSourceContext) -> FetchRequest:
-        """Return a request with the URL, ref and clone. The clone is leased until the reconcile ends."""
-        url = parse_url(context.source.spec.url, allow_file=self._allow_file)
-        context.clone = context.leases.enter_context(self._deps.clones.lease(url, tenant=get_tenant(context.obj))).path
-        return FetchRequest(url=url, repository=context.clone, ref=get_ref(context.obj))
-
-    async def _collect_garbage(self, context: GitSourceContext, request: FetchRequest) -> FetchRequest:
-        """Garbage-collect the clone if it is due, and return the request for the resulting clone."""
-        clones = self._deps.clones
-        keep = list_needed_objects((context.obj, *self._sources()), tenant=get_tenant(context.obj))
-        path = await context.state.call_remote(partial(clones.collect, request, keep=keep, collector=self._deps.git))
-        context.clone = context.leases.enter_context(clones.lease_path(path)).path
-        return replace(request, repository=path)
+        return await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=True)
 
     async def _fall_back_to_clone(self, context: GitSourceContext, snapshot: SourceSnapshot) -> PollResult:
         """Verify offline after a failed poll. Errors here are suppressed in favor of the original one."""
@@ -380,48 +374,13 @@ class GitSourceReconciler:
         ):
             # A pending verdict waits for the next poll, which a suspended source never has.
             return PollResult(clear_verdict(snapshot) if snapshot.suspended and snapshot.pending else snapshot)
-        request = self._build_local_request(context)
+        request = build_local_request(self._deps, context, allow_file=self._allow_file)
         if not await asyncio.to_thread(has_commits, request.repository, accepted.revision):
             text = f"{accepted.revision} is not in the local clone, so its Syncs cannot repair drift"
             raise BlockedError(text, code=ErrorCode.SUSPENDED, hint="resume the source; it can be suspended again")
         tip = RemoteTip(accepted.revision, accepted.tag or None)
-        result = await self._verify(context, request, tip=tip, snapshot=snapshot, is_polled=False)
+        result = await verify_tip(self._deps, context, request, tip=tip, snapshot=snapshot, is_polled=False)
         return replace(result, snapshot=apply_offline_verdict(snapshot, verified=result.snapshot))
-
-    async def _verify(
-        self,
-        context: GitSourceContext,
-        request: FetchRequest,
-        *,
-        tip: RemoteTip,
-        snapshot: SourceSnapshot,
-        is_polled: bool,
-    ) -> PollResult:
-        source, state = context.source, context.state
-        initial = build_range_request(
-            source, snapshot=snapshot, tip=tip, url=request.url.display, now=self._deps.clock.wall()
-        )
-        limits = TreeLimits(entries=source.spec.limits.entries, depth=source.spec.limits.depth)
-        read, inspect = self._deps.reviews(source), partial(read_pull_evidence, self._deps, source, request)
-
-        async def verify_once(attempt: RangeRequest) -> VerificationResult:
-            return await asyncio.to_thread(
-                verify_source, request.repository, request=attempt, caches=state.caches, limits=limits
-            )
-
-        result = await verify_with_reviews(
-            state.add_retained(replace(initial, is_polled=is_polled)),
-            verify=verify_once,
-            read=lambda merge: state.call_remote(partial(read, merge)),
-            inspect=lambda merge, attempt: state.call_remote(partial(inspect, merge, attempt)),
-            known=state.readings,
-        )
-        may_change = state.record_reviews(result)
-        snapshot = apply_verdict(snapshot, verified=result.verified, request=result.request, readings=result.readings)
-        may_be_reviewed = snapshot.rejection is not None and may_change
-        return PollResult(
-            snapshot, result.verified, request, is_final=is_polled and not snapshot.pending and not may_be_reviewed
-        )
 
     async def _write_status(
         self, obj: JsonObject, *, source: GitSource, snapshot: SourceSnapshot, state: GitSourceState
@@ -445,36 +404,6 @@ class GitSourceReconciler:
         stored = await swap_status(deps.client, deps.resource, obj, status, manager=FIELD_MANAGER_STATUS)
         state.stored = stored or state.stored
         emit_events(deps.events, obj, snapshot=snapshot, before=before)
-
-    def _publish(self, obj: JsonObject, result: PollResult, *, state: GitSourceState) -> None:
-        """Publish the accepted revision to the Syncs. Call this only after the status is stored."""
-        verified, request, accepted = result.verified, result.request, result.snapshot.accepted
-        assert verified is not None
-        assert request is not None
-        source = NamespacedName.from_object(obj)
-        if accepted is None or not verified.tree:
-            self._deps.revisions.withdraw(source, reason=_NOT_ACCEPTED)
-            return
-        before, state.lease = state.lease, self._deps.clones.lease_path(request.repository)
-        self._deps.revisions.publish(
-            AcceptedRevision(
-                source=source,
-                uid=get_str(obj, "metadata", "uid"),
-                url=request.url.display,
-                ref=request.ref.full,
-                commit=accepted.revision,
-                tree=verified.tree,
-                store_path=request.repository,
-                provenance=verified.provenance,
-                generation=get_int(obj, "metadata", "generation"),
-                trusted=True,
-                effects_allowed=result.snapshot.effects_allowed,
-                signer=result.snapshot.signer,
-                policy_path=get_str(obj, "spec", "trust", "policyPath", default=POLICY_PATH),
-            )
-        )
-        if before is not None:
-            before.close()
 
 
 def _get_verdict_key(state: GitSourceState, tip: RemoteTip, *, clone: Path) -> tuple[object, ...]:

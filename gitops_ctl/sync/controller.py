@@ -24,7 +24,6 @@ from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
 from gitops_ctl.sync.dependencies import SyncDependencies, SyncLister
 from gitops_ctl.sync.desired.index import DesiredStateIndex, DocumentLoader
 from gitops_ctl.sync.desired.rendered import RenderLoader, refuse_render
-from gitops_ctl.sync.inventory.store import load_recorded_ids
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
 from gitops_ctl.sync.reconciler import SyncReconciler
@@ -113,7 +112,7 @@ class SyncController(ManagedController):
             load=self._load,
             cluster_uid=cluster_uid,
             syncs=self.syncs.list_all,
-            recorded=lambda sync: load_recorded_ids(self._client, sync, owner=index.get_owner(sync)),
+            recorded=lambda sync: self.deps.shards.load_recorded(self._client, sync, owner=index.get_owner(sync)),
             are_in_one_cluster=self.clusters.are_same,
             render=self._options.render,
         )

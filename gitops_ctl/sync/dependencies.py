@@ -20,6 +20,7 @@ from gitops_ctl.sync.desired.index import DesiredStateIndex
 from gitops_ctl.sync.desired.order import CONTAINER_KINDS
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.sync.shards.view import ShardView
 from gitops_ctl.sync.state import SyncState
 
 
@@ -86,6 +87,7 @@ class SyncDependencies:
         enqueue: enqueues a Sync.
         forget_render: drops the cached output of a deleted Sync.
         is_stopping: returns True once the process is shutting down.
+        shards: what is known about the Syncs of other replicas.
         health_sandbox: evaluates health check expressions in a child process.
         statuses: the status that this process last wrote for each Sync.
         is_stored: returns True if the informer has an Inventory with this name. False is inconclusive.
@@ -103,6 +105,7 @@ class SyncDependencies:
     forget_render: Callable[[NamespacedName], None] = lambda _key: None
     is_stopping: Callable[[], bool] = lambda: False
     is_stored: Callable[[NamespacedName], bool] = lambda _name: False
+    shards: ShardView = field(default_factory=ShardView)
     health_sandbox: HealthSandbox = field(default_factory=HealthSandbox)
     states: dict[NamespacedName, SyncState] = field(default_factory=dict)
     statuses: dict[NamespacedName, WrittenStatus] = field(default_factory=dict)

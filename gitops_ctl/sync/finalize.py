@@ -26,6 +26,7 @@ from gitops_ctl.sync.prune.plan import IN_DOUBT, refresh_entries
 from gitops_ctl.sync.prune.references import REFERABLE
 from gitops_ctl.sync.prune.run import PruneResult, remove_unlisted
 from gitops_ctl.sync.prune.step import PruneContext, prepare_removal
+from gitops_ctl.sync.shards.view import SourcesPending
 from gitops_ctl.sync.state import SyncState
 from gitops_ctl.sync.status import SyncOutcome
 
@@ -165,7 +166,10 @@ async def _delete_objects(
 ) -> PruneResult:
     cluster, index = remover.cluster, deps.index
     discovery = await cluster.mapper.get_discovery()
+    explain_wait = await deps.shards.read_neighbours(sync, declared=(), recorded=sync_state.entries)
     others = await index.collect_other_claims(sync, discovery=discovery)
+    if reason := explain_wait():
+        raise SourcesPending(reason)
     state = await index.get_latest_state(sync, discovery=discovery) or DesiredState({})
     newest = {**sync_state.entries, **refresh_entries(state, sync_state.entries)}
     entries = {item: replace(entry, prune_disabled=True) if entry.ignored else entry for item, entry in newest.items()}

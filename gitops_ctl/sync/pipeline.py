@@ -97,6 +97,7 @@ class _ReconcileContext:
     state: DesiredState
     last_applied: LastApplied
     others: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
+    explain_wait: Callable[[], str] = str
     fights: dict[ObjectId, str] = field(default_factory=dict)
     postponed: list[Drift] = field(default_factory=list)
     window: WindowState = field(default_factory=WindowState)
@@ -262,6 +263,9 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> _Reconcile
         await deps.index.has_neighbours(sync) and _has_foreign_objects(context)
     )
     if sync_state.depends_on_others:
+        context.explain_wait = await deps.shards.read_neighbours(
+            sync, declared=state.declared_ids, recorded=sync_state.entries
+        )
         context.others = await deps.index.collect_other_claims(sync, discovery=context.discovery)
     return context
 
@@ -398,6 +402,7 @@ async def _prune(job: _ReconcileContext, applying: ApplyContext) -> PruneResult:
         job.observe_candidate,
         job.others,
         job.window.closed,
+        job.explain_wait,
     )
     applying.interrupted = applying.interrupted or job.window_left_s <= 0
     return await prune(job.deps, context, applying)

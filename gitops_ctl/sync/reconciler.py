@@ -82,7 +82,7 @@ class SyncReconciler:
         deps = self._deps
         obj = deps.syncs.get_raw(key)
         if obj is None:
-            await self._forget(key)
+            await self.forget(key)
             return None
         sync = deps.syncs.get(key)
         if sync is None:
@@ -129,7 +129,8 @@ class SyncReconciler:
             self._deps.states[key] = sync_state
         return sync_state
 
-    async def _forget(self, key: NamespacedName) -> None:
+    async def forget(self, key: NamespacedName) -> None:
+        """Drop the state of a Sync that was deleted or moved to another replica."""
         self._deps.states.pop(key, None)
         self._deps.statuses.pop(key, None)
         self._deps.index.forget(key)
@@ -139,6 +140,8 @@ class SyncReconciler:
         self._deps.on_sync_deleted()
 
     def _get_latest_commit(self, sync: Sync) -> str:
+        if (commit := self._deps.shards.get_remote_commit(sync)) is not None:
+            return commit
         revision = self._deps.index.get_revision(sync)
         return revision.commit if revision is not None else ""
 

@@ -122,22 +122,34 @@ class AcceptedRevisions:
         self._reasons: dict[NamespacedName, str] = {}
         self._callbacks: list[Callable[[NamespacedName], None]] = []
         self._exists: Callable[[NamespacedName], bool] = lambda _source: True
+        self._is_current: Callable[[NamespacedName], bool] = lambda _source: True
 
     def set_exists_check(self, exists: Callable[[NamespacedName], bool]) -> None:
         """Set the check for whether a GitSource exists. By default, all are assumed to exist."""
         self._exists = exists
 
+    def set_current_check(self, is_current: Callable[[NamespacedName], bool]) -> None:
+        """Set the function behind `request_current`. By default, this process holds every source."""
+        self._is_current = is_current
+
+    def request_current(self, source: NamespacedName) -> bool:
+        """Return True if `get` has the source's newest state. Call this before a revision authorizes anything.
+
+        If another replica holds the source, its revision is read from now on, and the subscribers are notified.
+        """
+        return self._is_current(source)
+
     def publish(self, revision: AcceptedRevision) -> None:
         """Store a source's newest revision and notify the subscribers."""
         self._revisions[revision.source] = revision
         self._reasons.pop(revision.source, None)
-        self._notify(revision.source)
+        self.notify(revision.source)
 
     def withdraw(self, source: NamespacedName, *, reason: str = "") -> None:
         """Remove a source's revision, recording `reason` for `get_absence_reason`."""
         self._revisions.pop(source, None)
         self._reasons[source] = reason
-        self._notify(source)
+        self.notify(source)
 
     def halt(self, source: NamespacedName) -> None:
         """Disallow effects of a source's current revision until another is published."""
@@ -157,6 +169,7 @@ class AcceptedRevisions:
         """Call `callback` with the source on every change. It must not raise or block."""
         self._callbacks.append(callback)
 
-    def _notify(self, source: NamespacedName) -> None:
+    def notify(self, source: NamespacedName) -> None:
+        """Tell the subscribers that a source has changed."""
         for callback in self._callbacks:
             callback(source)

@@ -62,6 +62,9 @@ spec:
             {{- if .Values.webhook.enabled }}
             - --webhook-address=:9292
             {{- end }}
+            {{- if gt (int .Values.shards) 1 }}
+            - --shards={{ int .Values.shards }}
+            {{- end }}
             - --log-level={{ .Values.logLevel }}
             {{- range (.Values.render | default dict).allowedNetworks }}
             - --render-source-allow={{ . }}

@@ -129,6 +129,26 @@ rules:
     resources: [leases]
     resourceNames: [gitops-ctl-manager]
     verbs: [get, update]
+  {{- if gt (int .Values.shards) 1 }}
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames:
+      - gitops-ctl-fleet
+      {{- range until (int .Values.shards) }}
+      - gitops-ctl-replica-{{ . }}
+      {{- end }}
+    verbs: [get, update]
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    resourceNames:
+      {{- range until (int .Values.shards) }}
+      - gitops-ctl-shard-{{ . }}
+      {{- end }}
+    verbs: [update]
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

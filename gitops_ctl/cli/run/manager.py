@@ -21,6 +21,7 @@ from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
 from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
+from gitops_ctl.sharding.plan import MAX_SHARDS
 from gitops_ctl.telemetry.logs import configure_logs
 
 _GC_THRESHOLDS = (50_000, 20, 20)
@@ -57,6 +58,13 @@ _GC_THRESHOLDS = (50_000, 20, 20)
     help="Lease duration in seconds. The renew deadline is two thirds of it.",
 )
 @click.option(
+    "--shards",
+    type=click.IntRange(1, MAX_SHARDS),
+    default=1,
+    show_default=True,
+    help="Number of shards among which the replicas split the GitSources. With 1, only one replica is active.",
+)
+@click.option(
     "--render-source-allow",
     type=NetworkType(),
     multiple=True,
@@ -79,6 +87,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
     webhook_address: str,
     log_level: str,
     lease_duration: float,
+    shards: int,
     render_source_allow: tuple[str, ...],
     options: SchedulingOptions,
     devices: ManagedTopologyOptions | None,
@@ -104,6 +113,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
         rollouts=rollouts,
         network=network,
         render=RenderOptions(_locate_renderer, render_source_allow),
+        shards=shards,
     )
     # Imported objects are long-lived and JSON objects have no cycles, yet frequent collections would cost more than all
     # planning.

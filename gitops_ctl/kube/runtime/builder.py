@@ -164,6 +164,11 @@ class ManagedController:
         if isinstance(result, Exception):
             raise result
 
+    def wrap(self, wrapper: Callable[[Reconcile[NamespacedName]], Reconcile[NamespacedName]]) -> None:
+        """Replace each reconcile function with what `wrapper` makes of it."""
+        for wired in self._wired:
+            wired.controller.wrap(wrapper)
+
     def stop(self) -> None:
         """Start no more reconciles."""
         for queue in self.queues.values():

@@ -69,6 +69,10 @@ class Controller(Generic[K]):
         self._workers = workers
         self._intervals = intervals or RetryIntervals()
 
+    def wrap(self, wrapper: Callable[[Reconcile[K]], Reconcile[K]]) -> None:
+        """Replace the reconcile function with what `wrapper` makes of it."""
+        self._reconcile = wrapper(self._reconcile)
+
     async def run(self) -> None:
         """Process keys until the queue is closed and drained. Cancel reconciles that outlast the drain deadline."""
         working = asyncio.ensure_future(self._run_workers())

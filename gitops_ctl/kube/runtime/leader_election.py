@@ -13,6 +13,7 @@ import asyncio
 import enum
 import math
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
@@ -26,6 +27,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import RequestLimits
 
 MICRO_TIME: Final = "%Y-%m-%dT%H:%M:%S.%fZ"
+_SHARED_RETRIES: Final = 5
 
 log = structlog.get_logger(__name__)
 
@@ -114,9 +116,20 @@ class LeaderElector:
     """
 
     def __init__(
-        self, client: KubeClient, *, namespace: str, name: str, identity: str, timing: LeaseTiming | None = None
+        self,
+        client: KubeClient,
+        *,
+        namespace: str,
+        name: str,
+        identity: str,
+        timing: LeaseTiming | None = None,
+        is_shared: bool = False,
     ) -> None:
-        """`identity` combines pod name, pod UID and a process nonce, so a restarted container is a new holder."""
+        """`identity` combines pod name, pod UID and a process nonce, so a restarted container is a new holder.
+
+        With `is_shared`, several processes use one identity and lead together. None of them may call `release`.
+        """
+        self._is_shared = is_shared
         self.timing = timing or LeaseTiming()
         self.identity = identity
         self.leading = asyncio.Event()
@@ -187,15 +200,16 @@ class LeaderElector:
     async def _try_acquire_or_renew(self) -> None:
         """Read the Lease unless this process holds it, then acquire or renew it if possible."""
         try:
-            if self._next_step() is not LeaseStep.RENEW:
+            if self._is_shared or self._next_step() is not LeaseStep.RENEW:
                 await self._read()
-            try:
-                await self._write()
-            except Conflict:
+            for _ in range(_SHARED_RETRIES if self._is_shared else 1):
+                with suppress(Conflict):
+                    await self._write()
+                    return
                 # The Lease changed, perhaps by our own write whose response was lost. Read it and retry immediately,
                 # because the renew deadline keeps running.
                 await self._read()
-                await self._write()
+            await self._write()
         except GitopsError as error:
             log.warning("lease call failed", lease=self._name, code=error.code.name, error=error.message)
 

@@ -95,6 +95,10 @@ class ChecksReconciler:
             return self._handle_access_error(obj, error, token=token, state=state)
         return self._compute_idle_s(state, verdict)
 
+    def forget(self, key: NamespacedName) -> None:
+        """Forget what was posted for a source, so that the next reconcile asks the forge."""
+        self._states.pop(key, None)
+
     def _handle_access_error(
         self, obj: JsonObject, error: TokenRejected | RepositoryUnavailable, *, token: str, state: _ChecksState
     ) -> float:

@@ -50,6 +50,7 @@ class PruneContext:
         observe: returns the live state of an entry's object.
         others: the objects that other Syncs declare.
         closed_window: why the Sync's windows forbid deletions now, if they do.
+        explain_wait: returns why `others` may lack the claims of another shard, if it may.
     """
 
     sync: Sync
@@ -59,6 +60,7 @@ class PruneContext:
     observe: Callable[[InventoryEntry], LiveObservation]
     others: Collection[ObjectId]
     closed_window: str = ""
+    explain_wait: Callable[[], str] = str
 
 
 async def prepare_removal(
@@ -167,6 +169,8 @@ async def prune(deps: SyncDependencies, context: PruneContext, apply_context: Ap
     prune_result = PruneResult()
     if stop and context.sync.spec.prune.enabled:
         prune_result.deferred = {entry.id: stop for entry in candidates}
+    elif candidates and not stop and (reason := context.explain_wait()):
+        prune_result.deferred, prune_result.pending_s = {entry.id: reason for entry in candidates}, RECHECK_S
     elif candidates and not stop and not apply_context.interrupted:
         try:
             prune_result = await _remove(deps, context, apply_context, candidates)

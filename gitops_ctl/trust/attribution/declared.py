@@ -132,6 +132,8 @@ class DeclarationReader:
 
     def _find_revision(self, source: NamespacedName) -> AcceptedRevision | Declaration:
         """Return the revision that may authorise something, or the reason why there is none."""
+        if not self._revisions.request_current(source):
+            return Declaration()
         revision = self._revisions.get(source)
         if revision is None:
             return Declaration(message=self._revisions.get_absence_reason(source))

@@ -60,6 +60,7 @@ OURS = {
     *("NetconfRefused", "NetconfAnswerUnusable", "DeviceCredentialInvalid", "PhysicalIdentityMismatch"),
     *("JournalUnavailable", "ClaimHistoryLost"),
     "WorkerWithoutPod",
+    *("ShardChanged", "SourceNotFollowed"),
     *("SpliceRefused", "ValuesRefused"),
     *(
         "PushRefused",
@@ -129,7 +130,7 @@ def test_numbers_and_slugs_are_unique():
 
 @CODES
 def test_a_code_has_four_digits_a_slug_a_reason_and_a_fix(code):
-    assert re.fullmatch(r"GC(1[01]|2[01]|30|4[01]|90)\d\d", code.label)
+    assert re.fullmatch(r"GC(1[01]|2[012]|30|4[01]|90)\d\d", code.label)
     assert re.fullmatch(r"[a-z0-9]+(-[a-z0-9]+)*", code.slug)
     assert REASON.fullmatch(code.reason)
     assert code.fix

@@ -1,0 +1,1 @@
+"""Split the GitSources among the replicas of the manager, with Leases as the only coordination (ADR 41)."""

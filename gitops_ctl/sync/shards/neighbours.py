@@ -1,0 +1,208 @@
+"""Give ownership checks and prune safeguards the same facts about other shards that a single manager has.
+
+The inventory of another Sync usually shows that it has nothing to do with this one. Otherwise its source is read here
+too, and the index builds its desired state as for any other Sync. Applies never wait for that; deletions do.
+"""
+
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from typing import Protocol
+
+from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.ids import NamespacedName, ObjectId
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.runtime.cache import CacheChange
+from gitops_ctl.sync.dependencies import SyncDependencies
+from gitops_ctl.sync.depends_on import is_ready
+from gitops_ctl.sync.desired.self_managed import get_sync_id
+from gitops_ctl.sync.model import OwnerId
+from gitops_ctl.sync.shards.plan import is_settled, may_use
+from gitops_ctl.sync.shards.recorded import RecordedIdCache
+from gitops_ctl.sync.shards.view import ShardView, SourcesPending
+
+
+class ShardedSources(Protocol):
+    """The GitSources of all shards."""
+
+    def get(self, source: NamespacedName) -> JsonObject | None:
+        """Return the cached object."""
+
+    def holds(self, source: NamespacedName) -> bool:
+        """Return True if the source is in a shard of this replica."""
+
+    def is_same_branch(self, first: NamespacedName, second: NamespacedName) -> bool:
+        """Return True if two sources have the same repository and ref."""
+
+    def is_read(self, source: NamespacedName) -> bool:
+        """Return True if the source's current revision is published here, or if it cannot be."""
+
+    def read(self, source: NamespacedName) -> None:
+        """Start reading a source. `NeighbourView.on_source_read` is called when that has finished."""
+
+
+@dataclass(slots=True)
+class _Needs:
+    """The sources that a Sync's last check needed, and those of them that it is still waiting for."""
+
+    inputs: tuple[object, ...]
+    sources: set[NamespacedName]
+    unread: set[NamespacedName]
+    is_waiting: bool
+
+
+class NeighbourView(ShardView):
+    """The view of a replica that holds some of the shards."""
+
+    def __init__(self, deps: SyncDependencies, sources: ShardedSources) -> None:
+        self._deps, self._sources = deps, sources
+        self._recorded = RecordedIdCache(deps.client)
+        self._needs: dict[NamespacedName, _Needs] = {}
+        self._epoch = 0
+
+    async def read_neighbours(
+        self, sync: Sync, *, declared: Collection[ObjectId], recorded: Collection[ObjectId]
+    ) -> Callable[[], str]:
+        key, epoch = _get_key(sync), self._epoch
+        revision = self._deps.index.get_revision(sync)
+        commit = revision.commit if revision is not None else ""
+        inputs = (sync.metadata.uid, sync.metadata.generation, commit, epoch)
+        needs = self._needs.get(key)
+        if needs is not None and needs.is_waiting and needs.inputs == inputs:
+            # Sources that changed during the wait are not awaited again, or a busy cluster would never prune.
+            needs.is_waiting = bool(needs.unread)
+            await self._recorded.refresh()
+        else:
+            sources = await self._find_needed(sync, frozenset(declared), frozenset(recorded).difference(declared))
+            unread = {source for source in sources if not self._sources.is_read(source)}
+            needs = self._needs[key] = _Needs(inputs, sources, unread, bool(unread))
+            for source in unread:
+                self._sources.read(source)
+        text = _describe_wait(needs.unread)
+        if text and (sync.metadata.deletion_timestamp or is_ready(sync.to_dict(), revision=commit)):
+            raise SourcesPending(text)
+        return lambda: text or ("" if epoch == self._epoch else "the shards of this manager have just changed")
+
+    def get_remote_commit(self, sync: Sync) -> str | None:
+        source = _get_source_key(sync)
+        return None if self._sources.holds(source) else self._get_accepted_commit(source)
+
+    async def load_recorded(self, client: KubeClient, sync: Sync, *, owner: OwnerId) -> frozenset[ObjectId]:
+        return await self._recorded.load(sync, owner=owner)
+
+    def read_parent(self, sync: Sync) -> bool:
+        """Read the source that applied a rendered Sync, and return True once the Sync can be rendered."""
+        parent = _find_parent(sync)
+        if parent is None or self._sources.is_read(parent):
+            return True
+        self._sources.read(parent)
+        return False
+
+    def is_needed(self, source: NamespacedName) -> bool:
+        """Return True if a Sync of this replica will probably ask for a source again."""
+        for key, sync_state in self._deps.states.items():
+            needs, sync = self._needs.get(key), self._deps.syncs.get(key)
+            if needs is not None and sync_state.depends_on_others and source in needs.sources:
+                return True
+            if sync is not None and _find_parent(sync) == source:
+                return True
+        return False
+
+    def on_source_read(self, source: NamespacedName) -> None:
+        """Reconcile the Syncs that were waiting for only this source."""
+        for key, needs in self._needs.items():
+            if source in needs.unread:
+                needs.unread.remove(source)
+                if not needs.unread:
+                    self._deps.on_watch_lost(key)
+
+    def on_source_dropped(self, source: NamespacedName) -> None:
+        """Forget what was built from a revision that is no longer kept up to date."""
+        for key in self._deps.syncs.list_by_source(source):
+            self._deps.index.forget(key)
+            self._deps.forget_render(key)
+
+    def on_shards_changed(self) -> None:
+        """Invalidate the checks in progress, because revisions that they rely on were withdrawn."""
+        self._epoch += 1
+        for key in [key for key, needs in self._needs.items() if needs.unread]:
+            del self._needs[key]
+            self._deps.on_watch_lost(key)
+
+    def on_sync_change(self, change: CacheChange[JsonObject]) -> None:
+        """Reconcile the Syncs that may be waiting for objects that a Sync of another replica has released."""
+        old, new = change.values
+        if new is None:
+            self._needs.pop(change.key, None)
+            self._recorded.forget(change.key)
+        elif old is not None and change.key not in self._deps.states and _get_applied(old) != _get_applied(new):
+            self._deps.on_objects_released(change.key)
+            for key, sync_state in self._deps.states.items():
+                if sync_state.depends_on_others and get_list(self._deps.syncs.get_raw(key) or EMPTY, "status", "held"):
+                    self._deps.on_watch_lost(key)
+
+    async def _find_needed(
+        self, sync: Sync, declared: frozenset[ObjectId], candidates: frozenset[ObjectId]
+    ) -> set[NamespacedName]:
+        """Return the other sources whose revisions can change what this Sync applies or prunes."""
+        deps, own = self._deps, _get_source_key(sync)
+        await self._recorded.refresh()
+        needed: set[NamespacedName] = set()
+        for other in deps.index.list_syncs():
+            source = _get_source_key(other)
+            if other.metadata.deletion_timestamp or not await deps.clusters.are_same(sync, other):
+                continue
+            # The index uses any revision that is published here, so it must be current.
+            is_published = deps.index.revisions.get(source) is not None
+            if (is_published and not self._sources.is_read(source)) or await self._may_matter(
+                other, own=own, declared=declared, candidates=candidates
+            ):
+                needed |= {source, _find_parent(other) or source}
+        return needed - {own}
+
+    async def _may_matter(
+        self, other: Sync, *, own: NamespacedName, declared: frozenset[ObjectId], candidates: frozenset[ObjectId]
+    ) -> bool:
+        source = _get_source_key(other)
+        if self._sources.holds(source):
+            return bool(candidates)
+        # One commit can move a document to another GitSource of the same branch, which polls at other times.
+        if candidates and (
+            not is_settled(other, commit=self._get_accepted_commit(source)) or self._sources.is_same_branch(source, own)
+        ):
+            return True
+        recorded = await self._recorded.load(other, owner=self._deps.index.get_owner(other))
+        is_shared = not (recorded.isdisjoint(declared) and recorded.isdisjoint(candidates))
+        return is_shared or may_use(recorded, candidates=candidates)
+
+    def _get_accepted_commit(self, source: NamespacedName) -> str:
+        return get_str(self._sources.get(source) or EMPTY, "status", "accepted", "revision")
+
+
+def _get_key(sync: Sync) -> NamespacedName:
+    return NamespacedName(sync.metadata.namespace, sync.metadata.name)
+
+
+def _get_source_key(sync: Sync) -> NamespacedName:
+    return NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
+
+
+def _get_applied(obj: JsonObject) -> tuple[object, ...]:
+    return get_str(obj, "status", "lastAppliedRevision"), get_object(obj, "status", "inventory")
+
+
+def _find_parent(sync: Sync) -> NamespacedName | None:
+    """Return the other source that declares a rendered Sync. Its commits authorize the settings of the render."""
+    if sync.spec.render is None:
+        return None
+    owner = OwnerId.parse_annotation(sync.metadata.annotations.get(ANNOTATION_OWNER_ID, ""), identity=get_sync_id(sync))
+    if owner is None or owner.namespace != sync.metadata.namespace or owner.source == sync.spec.source_ref.name:
+        return None
+    return NamespacedName(owner.namespace, owner.source)
+
+
+def _describe_wait(unread: Collection[NamespacedName]) -> str:
+    names = format_list(sorted(map(str, unread)))
+    return f"this manager is reading GitSource {names}, whose Syncs may declare or use it" if unread else ""
