@@ -126,8 +126,12 @@ class ShardedControllers:
         try:
             return await inner(source)
         finally:
-            (self._attempted.discard if self.get(source) is None else self._attempted.add)(source)
-            self._neighbours.on_source_read(source)
+            if self.get(source) is None:
+                self._attempted.discard(source)
+            elif self._held.is_active(source):  # draining interrupts a reconcile
+                self._attempted.add(source)
+            if self.is_read(source):
+                self._neighbours.on_source_read(source)
 
     async def _reconcile_sync(self, inner: Reconcile[NamespacedName], key: NamespacedName) -> float | None:
         with suppress(Refused):  # the reconciler reports an invalid Sync
