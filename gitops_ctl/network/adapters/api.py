@@ -3,6 +3,7 @@
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Final, Literal, Protocol, TypeAlias, cast
+from urllib.parse import quote
 
 import msgspec
 
@@ -134,3 +135,10 @@ class ControllerApi(Protocol):
     async def list_all(self, path: str, paging: Paging, params: Params = NO_PARAMS) -> list[JsonObject]:
         """Return the items of all pages, or raise. If items move between pages, the list is read again."""
         ...
+
+
+def join_path(collection: str, object_id: str) -> str:
+    """Return the path of an object whose id comes from a reply."""
+    if object_id in ("", ".", ".."):
+        raise ControllerError("ReplyInvalid", "an object in a reply has no usable id")
+    return f"{collection}/{quote(object_id, safe='')}"

@@ -6,10 +6,10 @@ from collections.abc import Collection, Mapping
 from typing import ClassVar, Final
 
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_object, get_str
-from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send, join_path
 from gitops_ctl.network.adapters.base import ConfigAdapter
 from gitops_ctl.network.adapters.catalyst_center import pools, settings, sites
-from gitops_ctl.network.adapters.catalyst_center.client import PAGING, V1, join_path
+from gitops_ctl.network.adapters.catalyst_center.client import PAGING, V1
 from gitops_ctl.network.adapters.catalyst_center.fields import read_fields, read_mapping
 from gitops_ctl.network.adapters.model import (
     Health,

@@ -1,20 +1,14 @@
 """Conventions of the Intent API that all resources share."""
 
 from typing import Final
-from urllib.parse import quote
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.network.adapters.api import Paging, Request
+from gitops_ctl.network.adapters.api import Paging, Request, join_path
 from gitops_ctl.network.adapters.model import Observed
 
 V1: Final = "/dna/intent/api/v1"
 V2: Final = "/dna/intent/api/v2"
 PAGING: Final = Paging(items="response", first_offset=1)
-
-
-def join_path(collection: str, identifier: str) -> str:
-    """Return the path of one object."""
-    return f"{collection}/{quote(identifier, safe='')}"
 
 
 def build_change(collection: str, current: Observed | None, body: JsonObject | None) -> Request:

@@ -9,8 +9,8 @@ from typing import Final, NamedTuple
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.tasks import map_bounded
-from gitops_ctl.network.adapters.api import ControllerApi, ControllerError
-from gitops_ctl.network.adapters.catalyst_center.client import V1, join_path
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, join_path
+from gitops_ctl.network.adapters.catalyst_center.client import V1
 from gitops_ctl.network.adapters.catalyst_center.fields import (
     Field,
     Table,

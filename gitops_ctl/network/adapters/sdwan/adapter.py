@@ -5,7 +5,7 @@ from collections.abc import Collection, Mapping
 from typing import ClassVar, Final
 
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
-from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send, join_path
 from gitops_ctl.network.adapters.base import ConfigAdapter
 from gitops_ctl.network.adapters.model import (
     Health,
@@ -18,7 +18,7 @@ from gitops_ctl.network.adapters.model import (
     TaskState,
 )
 from gitops_ctl.network.adapters.sdwan import model
-from gitops_ctl.network.adapters.sdwan.observe import ManagerObserver, join_path, read_list
+from gitops_ctl.network.adapters.sdwan.observe import ManagerObserver, read_list
 from gitops_ctl.network.adapters.sdwan.parse import DocumentParser
 from gitops_ctl.network.adapters.sdwan.writes import build_write
 

@@ -3,9 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final
-from urllib.parse import quote
 
-from gitops_ctl.network.adapters.api import ControllerApi, ControllerError
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, join_path
 from gitops_ctl.network.adapters.model import Key, Observed, ObserveScope
 from gitops_ctl.network.adapters.sdwan import model
 from gitops_ctl.network.adapters.sdwan.decode import decode_feature
@@ -31,13 +30,6 @@ class RouterState:
     is_up_to_date: bool
     is_pending: bool
     is_in_sync: bool
-
-
-def join_path(collection: str, object_id: str) -> str:
-    """Return the path of an object whose id comes from a reply."""
-    if object_id in ("", ".", ".."):
-        raise ControllerError("ReplyInvalid", "an object in a reply has no usable id")
-    return f"{collection}/{quote(object_id, safe='')}"
 
 
 async def read_list(api: ControllerApi, path: str, member: str = "") -> list[Any]:
