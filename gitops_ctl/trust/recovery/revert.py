@@ -17,8 +17,7 @@ from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.recovery.declaration import read_recovery
 from gitops_ctl.trust.recovery.history import follow_recoveries
-from gitops_ctl.trust.recovery.search import load_step
-from gitops_ctl.trust.verdict import CommitRefused
+from gitops_ctl.trust.recovery.search import find_refusal
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_graph import MergeGraph
 
@@ -77,19 +76,14 @@ def _read_policy(store: ObjectStore, tree: str, *, path: str) -> TrustPolicy:
 
 def _find_rejection(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, parent: str) -> str:
     """Return the reason for which a first-parent commit is rejected on its own, or an empty string."""
-    try:
-        step = load_step(graph, commit, first_parent=parent)
-        for item in (*step.merged, commit):
-            verifier.verify(item, step=step)
-    except CommitRefused as error:
-        if error.is_pending:
-            raise Refused(
-                f"the commit {commit[:12]} cannot be verified here ({error.reason})",
-                code=ErrorCode.USAGE,
-                hint=f"review it, and add --keep {commit[:12]} or --drop {commit[:12]}",
-            ) from error
-        return error.reason
-    return ""
+    error = find_refusal(verifier, graph, commit, parent=parent)
+    if error is not None and error.is_pending:
+        raise Refused(
+            f"the commit {commit[:12]} cannot be verified here ({error.reason})",
+            code=ErrorCode.USAGE,
+            hint=f"review it, and add --keep {commit[:12]} or --drop {commit[:12]}",
+        ) from error
+    return error.reason if error else ""
 
 
 def _apply_commit(store: ObjectStore, commit: str, *, parent: str, onto: str) -> str:

@@ -1,7 +1,7 @@
 """Find the recovery that takes the place of a rejected commit, and hold the rules that only recoveries have."""
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
@@ -71,6 +71,7 @@ def search_recovery(
             step = load_step(view_graph, commit, first_parent=base)
             commits = tuple(verifier.verify(item, step=step) for item in (*step.merged, commit))
             person = require_personal_signature(recovery, verifier=verifier, step=step)
+            _refuse_expired_start(store, recovery, first=ahead[0], graph=graph, new_verifier=new_verifier)
         except CommitRefused as error:
             failure = FailedRecovery(commit, error)
             if error.is_pending:
@@ -87,6 +88,40 @@ def _require_known_signer(store: ObjectStore, recovery: Recovery, *, verifier: C
     except Refused:
         return  # the verification reports it
     verifier.get_signer(store.commit(recovery.declared_in), policy=policy)
+
+
+def _refuse_expired_start(
+    store: ObjectStore, recovery: Recovery, *, first: str, graph: MergeGraph, new_verifier: VerifierFactory
+) -> None:
+    """Refuse to skip a commit that is rejected only because a key or a consent has expired since its date.
+
+    An older cluster may have accepted it, and later commits that removed the signer of the recovery.
+    """
+    current, dated = new_verifier(store, graph), new_verifier(store, graph)
+    first_seen = dated.scope.first_seen
+    dated.scope = replace(dated.scope, first_seen=lambda item: min(store.commit(item).committer_time, first_seen(item)))
+    verdict = find_refusal(current, graph, first, parent=recovery.base)
+    if verdict is None or verdict.is_pending:
+        return
+    if (earlier := find_refusal(dated, graph, first, parent=recovery.base)) is None:
+        raise CommitRefused(
+            f"{first[:12]} was valid at its date, so a recovery cannot skip it: review the history and pin a new root",
+            code=ErrorCode.RECOVERY_INVALID,
+            commit=recovery.commit,
+        )
+    if earlier.is_pending:
+        raise earlier
+
+
+def find_refusal(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, parent: str) -> CommitRefused | None:
+    """Verify a first-parent commit with what it merges, and return the first verdict that is not an acceptance."""
+    try:
+        step = load_step(graph, commit, first_parent=parent)
+        for item in (*step.merged, commit):
+            verifier.verify(item, step=step)
+    except CommitRefused as error:
+        return error
+    return None
 
 
 def load_step(graph: MergeGraph, commit: str, *, first_parent: str) -> MainlineStep:

@@ -9,7 +9,16 @@ from gitops_ctl.trust.chain import VerdictCache
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 from tests.support.trust.recovery import ratify, revert
 from tests.support.trust.rollouts import rollout
-from tests.support.trust.scenario import DEFAULT_RULES, NOW, POLICY_PATH, Team, TrustScenario, config_map, person
+from tests.support.trust.scenario import (
+    DEFAULT_RULES,
+    NOW,
+    POLICY_PATH,
+    Team,
+    TrustScenario,
+    config_map,
+    person,
+    ssh_line,
+)
 from tests.unit.trust.attribution.test_provenance import IN_FILE, ROLLOUT, provenance, touched
 from tests.unit.trust.verify.test_consents import FOLDER, consent
 
@@ -51,6 +60,20 @@ def test_a_key_from_a_skipped_commit_cannot_sign_the_recovery_even_if_an_admin_a
     scenario.repo.commit({POLICY_PATH: policy}, signer=team["adm"])
     revert(scenario.repo, scenario.root.commit, signer=team["new"])
     assert_stays(scenario, scenario.root.commit, reason="is not listed in the trust policy")
+
+
+@pytest.mark.parametrize(
+    ("valid_until", "is_recovered"), [("2026-01-02T00:00:00Z", False), ("2025-01-01T00:00:00Z", True)]
+)
+def test_a_removed_person_cannot_recover_from_below_a_commit_whose_key_expired_later(
+    tmp_path, team, valid_until, is_recovered
+) -> None:
+    admin = person("adm", {"ssh": ssh_line(team["adm"]), "validUntil": valid_until}, team["spare"])
+    people = [admin, person("bob", team["bob"])]
+    scenario = TrustScenario.begin(tmp_path / "repo", team.policy(ROLES, people=[*people, person("ann", team["ann"])]))
+    scenario.repo.commit({POLICY_PATH: team.policy({**ROLES, "author": ["bob"]}, people=people)}, signer=team["adm"])
+    recovery = revert(scenario.repo, scenario.root.commit, signer=team["ann"])
+    assert scenario.verify().accepted == (recovery if is_recovered else scenario.root.commit)
 
 
 def test_a_person_without_a_role_cannot_even_revert(scenario, team) -> None:
