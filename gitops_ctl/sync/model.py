@@ -206,6 +206,7 @@ class DesiredState:
         crds: the Sync's CRDs, by the kind that they define.
         unserved: objects whose kind has an unknown scope, so their IDs may change after the next discovery.
         guard: set if the objects come from a render. See `hold_unauthorized`.
+        is_unrendered: the render failed, so the real objects may have any name.
         waves: the sync wave of each object and each held document; empty without `spec.syncWaves`.
     """
 
@@ -220,6 +221,7 @@ class DesiredState:
     crds: Mapping[GroupKind, ObjectId] = field(default_factory=dict)
     unserved: tuple[DesiredManifest, ...] = ()
     guard: RenderGuard | None = field(default=None, compare=False)
+    is_unrendered: bool = False
     waves: Mapping[ObjectId, int] = field(default_factory=dict)
 
     @cached_property

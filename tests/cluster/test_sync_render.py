@@ -11,6 +11,7 @@ from gitops_ctl.app.rendering import RenderOptions
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.local.programs.renderers import locate_renderer
+from gitops_ctl.sync.prune.plan import IN_DOUBT
 from tests.support.cluster.control_plane import ControlPlaneHandle
 from tests.support.cluster.controllers import (
     ADMIN,
@@ -115,6 +116,26 @@ async def test_a_failed_or_endless_render_holds_its_sync_and_prunes_nothing(harn
 
     await until(has_timed_out, what="the render is stopped")
     assert await harness.config_map("one") == "1"
+
+
+async def test_an_object_that_moves_into_a_failing_chart_is_not_pruned(harness: RunningControllers) -> None:
+    await harness.until_applied(harness.push({"site/moved.yaml": config_map("moved")}))
+    await start_rendering(harness, chart("app", {"one.yaml": template("one", "1")}), {"helm": {}})
+    files = {
+        "app/templates/two.yaml": template("{{ print `moved` }}", "2"),
+        "app/templates/broken.yaml": '{{ fail "no" }}',
+    }
+    commit = harness.push(files, delete=["site/moved.yaml"])
+    await harness.until_reason("RenderFailed", sync="app")
+
+    async def is_kept() -> bool:
+        status = await harness.sync_status("site")
+        return status.get("lastAttemptedRevision") == commit and IN_DOUBT in str(status)
+
+    await until(is_kept, what="the prune keeps the object")
+    assert await harness.config_map("moved") == "1"
+    await harness.until_applied(harness.push(delete=["app/templates/broken.yaml"]), "app")
+    assert await harness.config_map("moved") == "2"
 
 
 async def test_slow_renders_delay_no_other_sync_and_a_move_into_one_is_not_pruned(harness: RunningControllers) -> None:

@@ -209,6 +209,7 @@ class DesiredStateIndex:
             for path in ("", sync.spec.path):  # the whole tree may exceed a limit
                 with suppress(GitopsError):
                     return describe_unrendered(await asyncio.to_thread(self._load, revision, path))
+            return DesiredState({}, is_unrendered=True)
         return DesiredState({})
 
     async def _collect_upcoming(self, sync: Sync, discovery: Discovery) -> list[DesiredState]:

@@ -76,4 +76,6 @@ def _was_deleted_from_git(entry: InventoryEntry, guard: RenderGuard) -> bool:
 def describe_unrendered(documents: DocumentSet) -> DesiredState:
     """Return a state that holds every object of the documents, in any namespace, since a render may change that."""
     names = {item._replace(namespace="") for item in documents.declared | documents.hidden_ids}
-    return DesiredState({}, held=tuple(HeldObject(item, ErrorCode.RENDER_FAILED, "") for item in names))
+    return DesiredState(
+        {}, held=tuple(HeldObject(item, ErrorCode.RENDER_FAILED, "") for item in names), is_unrendered=True
+    )

@@ -124,8 +124,10 @@ def find_in_doubt(candidates: Iterable[InventoryEntry], *, states: Collection[De
     """Return the candidates that a broken document may still declare, in place or after a move.
 
     That is either an unreadable file with the same base name, or an inapplicable document with the same object name, no
-    conflicting namespace, and the same kind or file name.
+    conflicting namespace, and the same kind or file name. A failed render may give an object any name, so it keeps
+    every candidate but RBAC objects: one person's broken chart must not delay a revocation.
     """
+    has_unrendered = any(state.is_unrendered for state in states)
     files = {basename(file) for state in states for file in state.broken_files}
     by_name: dict[str, list[HeldObject | DesiredManifest]] = {}
     for state in states:
@@ -141,7 +143,9 @@ def find_in_doubt(candidates: Iterable[InventoryEntry], *, states: Collection[De
     return frozenset(
         entry.id
         for entry in candidates
-        if basename(entry.file) in files or any(resembles(entry, broken) for broken in by_name.get(entry.id.name, ()))
+        if (has_unrendered and entry.id.group != "rbac.authorization.k8s.io")
+        or basename(entry.file) in files
+        or any(resembles(entry, broken) for broken in by_name.get(entry.id.name, ()))
     )
 
 
