@@ -33,8 +33,9 @@ def apply_limits(*, memory_bytes: int, cpu_s: int, file_bytes: int) -> None:
 
 
 def limit_memory(memory_bytes: int) -> None:
-    """Irreversibly limit the address space, which includes loaded libraries."""
-    _lower_limit(resource.RLIMIT_AS, memory_bytes)
+    """Irreversibly limit the address space, which includes loaded libraries. macOS refuses such a limit."""
+    if sys.platform == "linux":
+        _lower_limit(resource.RLIMIT_AS, memory_bytes)
 
 
 def die_with_parent() -> None:

@@ -5,9 +5,11 @@ Portable builds, such as those from conda-forge, lack them even when the kernel 
 
 import ctypes
 import os
+import sys
+import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Final
+from typing import IO, Final
 
 _LIBC: Final = ctypes.CDLL(None, use_errno=True)
 _MFD_CLOEXEC: Final = 1
@@ -20,14 +22,27 @@ def memory_file(data: bytes) -> Iterator[str]:
     """Yield the path of an in-memory file that contains `data` (memfd_create(2)).
 
     The file is never on disk and is not inherited by children. It is used for keys, which `ssl` reads only from files.
+    Other systems have no such call, and get a private temporary file for the duration of the block.
 
     Raises:
         OSError: out of file descriptors or memory.
     """
-    with os.fdopen(_check_descriptor(_LIBC.memfd_create(b"gitops-ctl", _MFD_CLOEXEC)), "wb") as file:
+    with _open_memfd() if sys.platform == "linux" else _open_temporary() as (file, path):
         file.write(data)
         file.flush()
-        yield f"/proc/self/fd/{file.fileno()}"
+        yield path
+
+
+@contextmanager
+def _open_memfd() -> Iterator[tuple[IO[bytes], str]]:
+    with os.fdopen(_check_descriptor(_LIBC.memfd_create(b"gitops-ctl", _MFD_CLOEXEC)), "wb") as file:
+        yield file, f"/proc/self/fd/{file.fileno()}"
+
+
+@contextmanager
+def _open_temporary() -> Iterator[tuple[IO[bytes], str]]:
+    with tempfile.NamedTemporaryFile(prefix="gitops-ctl-") as file:
+        yield file.file, file.name
 
 
 def pidfd_open(pid: int) -> int:

@@ -4,6 +4,7 @@ Parsing YAML holds the GIL, so threads would not help.
 """
 
 import os
+import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import dataclass, field
@@ -64,7 +65,7 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
         OSError: a file cannot be read.
         Refused: a policy cannot be compiled (code RULE).
     """
-    count = processes if processes is not None else len(os.sched_getaffinity(0))
+    count = processes if processes is not None else _count_processes()
     if count < 2 or len(paths) < _MIN_FILES_FOR_POOL:
         return _check_chunk(paths, inputs)
     size = -(-len(paths) // (count * _CHUNKS_PER_PROCESS))
@@ -77,6 +78,11 @@ def check_files(paths: Sequence[str], inputs: CheckInputs, *, processes: int | N
     with ProcessPoolExecutor(count, mp_context=multiprocessing.get_context("fork")) as pool:
         futures = [pool.submit(_check_chunk, chunk, inputs) for chunk in chunks]
         return [report for future in futures for report in future.result()]
+
+
+def _count_processes() -> int:
+    """Only Linux gets a pool: on macOS, system libraries may crash in a forked child."""
+    return len(os.sched_getaffinity(0)) if sys.platform == "linux" else 1
 
 
 def _check_chunk(paths: Sequence[str], inputs: CheckInputs) -> list[FileReport]:
