@@ -1,7 +1,7 @@
 # `make` lists the targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-tools check sim faults bench soak peers conformance docs
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -29,6 +29,7 @@ help:
 	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR [YANG_OPER=DIR]'
 	@echo '                   the controller adapters on the upstream example projects: make conformance CONTROLLERS=DIR'
 	@echo 'make docs          builds the documentation'
+	@echo 'make dist          builds the wheel, sdist, chart and SBOM into dist/'
 
 .venv/.synced: uv.lock pyproject.toml tools/setup.sh
 	@tools/setup.sh
@@ -104,3 +105,6 @@ endif
 
 docs: .venv/.synced
 	@$(BIN)/mkdocs build --strict
+
+dist: .venv/.synced
+	@$(BIN)/python -m tools.dist

@@ -41,6 +41,8 @@ nav:
           - howto/install.md
           - howto/image.md
           - howto/first-repository.md
+          - howto/editor.md
+          - howto/ci.md
           - howto/render.md
           - howto/migrate.md
           - howto/rights.md

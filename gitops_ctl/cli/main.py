@@ -72,6 +72,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "gitops_ctl.cli.rollout.command:rollout",
         "Prepare a signed change that controls a software rollout.",
     ),
+    "schema": ("gitops_ctl.cli.commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
     "status": (
         "gitops_ctl.cli.commands.status:status",
         "Show the status of sources, Syncs and everything they drive.",

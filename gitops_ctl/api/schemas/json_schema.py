@@ -56,6 +56,23 @@ def build_editor_schema(model: type[Model]) -> dict[str, JsonValue]:
     }
 
 
+def combine_editor_schemas(schemas: Iterable[JsonObject]) -> dict[str, JsonValue]:
+    """Return a schema that applies each of the given ones to the documents of its API version and kind."""
+    selectors = ("apiVersion", "kind")
+    cases: list[JsonValue] = [
+        {
+            "if": {
+                "type": "object",
+                "properties": {name: get_object(schema, "properties", name) for name in selectors},
+                "required": list(selectors),
+            },
+            "then": {keyword: value for keyword, value in schema.items() if keyword != "$schema"},
+        }
+        for schema in schemas
+    ]
+    return {"$schema": DIALECT, "title": "gitops-ctl", "allOf": cases}
+
+
 def _forbid_unknown_fields(node: JsonObject) -> dict[str, JsonValue]:
     result: dict[str, JsonValue] = {}
     for keyword, value in node.items():
