@@ -12,7 +12,6 @@ import click
 
 from gitops_ctl.cli.cni_status import list_migration_summaries
 from gitops_ctl.cli.commands.events import list_newest_events
-from gitops_ctl.cli.commands.status import summarize_object
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.iosxe.status import list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
@@ -21,6 +20,7 @@ from gitops_ctl.cli.rollout.report import build_timelines
 from gitops_ctl.cli.rollout.status import rollout_summaries
 from gitops_ctl.cli.scheduling.status import topology_summaries
 from gitops_ctl.cli.templating import render_template
+from gitops_ctl.cli.ui.summaries import summarize_source, summarize_sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
@@ -72,8 +72,8 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
         "kind": "Report",
         "generated": to_rfc3339(client.clock.wall()),
         "namespace": namespace,
-        "sources": [_summarize_source(obj) for obj in sources],
-        "syncs": [_summarize_sync(obj) for obj in syncs],
+        "sources": [summarize_source(obj) for obj in sources],
+        "syncs": [summarize_sync(obj) for obj in syncs],
         "switches": await list_migration_summaries(client, namespace=namespace),
         "configurations": await list_config_summaries(client, namespace=namespace),
         "rollouts": await rollout_summaries(client, namespace=namespace),
@@ -81,32 +81,6 @@ async def fetch_report_state(client: "KubeClient", *, namespace: str) -> JsonObj
         "events": await list_newest_events(client, namespace=namespace, limit=_EVENTS),
     }
     return _redact_mapping(redact_object(result))
-
-
-def _summarize_source(obj: JsonObject) -> JsonObject:
-    spec, status = get_object(obj, "spec"), get_object(obj, "status")
-    return {
-        **summarize_object(GIT_SOURCE, obj),
-        "url": get_str(spec, "url"),
-        "ref": get_str(spec, "ref", "branch") or get_str(spec, "ref", "tag"),
-        "root": get_str(spec, "trust", "root", "commit"),
-        "suspend": spec.get("suspend", False),
-        "accepted": get_object(status, "accepted"),
-    }
-
-
-def _summarize_sync(obj: JsonObject) -> JsonObject:
-    spec, status = get_object(obj, "spec"), get_object(obj, "status")
-    return {
-        **summarize_object(SYNC, obj),
-        "source": get_str(spec, "sourceRef", "name"),
-        "path": get_str(spec, "path") or "(root)",
-        "account": get_str(spec, "serviceAccountName"),
-        "suspend": spec.get("suspend", False),
-        "counts": get_object(status, "counts"),
-        "lastPrune": get_object(status, "lastPrune"),
-        "recreated": get_objects(status, "recreated"),
-    }
 
 
 def _redact_mapping(obj: JsonObject) -> JsonObject:
@@ -130,7 +104,6 @@ def render_report(state: JsonObject) -> str:
         state=state,
         totals=_count_totals([item for part in _PARTS for item in get_objects(state, part)]),
         rollouts=build_timelines(get_objects(state, "rollouts"), generated=get_str(state, "generated")),
-        other_conditions=_list_other_conditions,
     )
 
 
@@ -143,8 +116,3 @@ def _count_totals(items: Sequence[JsonObject]) -> dict[str, int]:
         "held": sum(get_int(item, "heldCount") for item in items),
         "drifted": sum(get_int(item, "driftCount") for item in items),
     }
-
-
-def _list_other_conditions(item: JsonObject) -> list[JsonObject]:
-    """Return the conditions except Ready, which the heading shows."""
-    return [condition for condition in get_objects(item, "conditions") if get_str(condition, "type") != "Ready"]

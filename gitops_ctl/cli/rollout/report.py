@@ -1,4 +1,4 @@
-"""Compute the rollout timelines of the HTML report, which `templates/rollouts.html` renders."""
+"""Compute the rollout timelines of `report` and `ui`, which the macro `timeline` renders."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -17,8 +17,8 @@ def rollouts_html(items, *, generated):
 
 def bars(html):
     """Word, left and width of each bar."""
-    result = re.findall(r'<div title="([a-z ]+): [^"]*" style="[^"]*left:([0-9.]+)%;width:([0-9.]+)%', html)
-    return [(word, float(left), float(width)) for word, left, width in result]
+    result = re.findall(r'<rect x="([0-9.]+)%" width="([0-9.]+)%"[^>]*><title>([a-z ]+): ', html)
+    return [(word, float(left), float(width)) for left, width, word in result]
 
 
 def one_device(phase, *, since, **status):

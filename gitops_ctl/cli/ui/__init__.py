@@ -1,0 +1,1 @@
+"""`gitops-ctl ui`: a live, read-only web view on loopback, with the user's own permissions (ADR 0039)."""

@@ -1,0 +1,49 @@
+"""Addresses within the view, and the check of an address that leaves it."""
+
+from dataclasses import dataclass
+from typing import Final
+from urllib.parse import quote, urlencode
+
+from markupsafe import Markup, escape
+
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube import resources
+
+_SECTIONS: Final = {
+    resources.GIT_SOURCE.gvk.kind: "sources",
+    resources.SYNC.gvk.kind: "syncs",
+    resources.DEVICE.gvk.kind: "devices",
+    resources.ROLLOUT.gvk.kind: "rollouts",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Links:
+    """Builds addresses below the secret first segment. They are markup, so that redaction leaves them whole."""
+
+    token: str
+
+    def format_path(self, *segments: str, **query: object) -> Markup:
+        path = "/".join(quote(segment, safe="") for segment in segments)
+        options = urlencode({name: value for name, value in query.items() if value})
+        return escape(f"/{self.token}/{path}{'?' if options else ''}{options}")
+
+    def format_query(self, **query: object) -> Markup:
+        """Return the address of the current page with another query."""
+        return escape(f"?{urlencode({name: value for name, value in query.items() if value})}")
+
+    def format_item(self, item: JsonObject) -> Markup:
+        """Return the address of the page that shows a summary."""
+        kind, namespace, name = (get_str(item, field) for field in ("kind", "namespace", "name"))
+        if kind in _SECTIONS:
+            return self.format_path(_SECTIONS[kind], namespace, name)
+        if kind == resources.IOSXE_CONFIG.gvk.kind:
+            return self.format_path("devices", namespace, get_str(item, "device"))
+        return self.format_path(
+            "proposals" if kind == resources.PROPOSAL.gvk.kind else "other", q=f"{namespace}/{name}"
+        )
+
+    @staticmethod
+    def is_web_address(url: str) -> bool:
+        """Return True if an address from a forge may become a link. `javascript:` and the like stay text."""
+        return url.startswith("https://") and url.isprintable()

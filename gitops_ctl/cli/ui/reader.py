@@ -1,0 +1,126 @@
+"""Reads what the pages show. Nothing is read while no page is open."""
+
+import asyncio
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
+from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.cli.manager_hint import fetch_manager_hint
+from gitops_ctl.cli.ui.commits import History, HistoryReader, find_checkout
+from gitops_ctl.cli.ui.objects import HealthReader, fetch_declaring_files
+from gitops_ctl.cli.ui.snapshot import Key, Snapshot, fetch_snapshot, get_key
+from gitops_ctl.cli.ui.steps import Wait
+from gitops_ctl.cli.ui.waits import list_waits
+from gitops_ctl.core.errors import Forbidden, NotFound
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube import resources
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.sync.explain.model import Comparison
+from gitops_ctl.trust.attribution.declared import parse_owner
+
+FRESH_S: Final = 2.0
+"""How long one reading serves all open pages."""
+
+
+@dataclass(frozen=True, slots=True)
+class ViewOptions:
+    """Options of `ui`. `directories` are the checkouts, `as_sync` is that of `diff`, and `server` is for display."""
+
+    target: ClusterTarget
+    directories: tuple[Path, ...] = ()
+    as_sync: bool = False
+    server: str = ""
+
+    @property
+    def cluster_options(self) -> tuple[str, ...]:
+        """The options with which another command reaches the same cluster, from any directory."""
+        kubeconfig, context = self.target.kubeconfig, self.target.context
+        return (
+            *(("--kubeconfig", str(kubeconfig.absolute())) if kubeconfig else ()),
+            *(("--context", context) if context else ()),
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterState:
+    """A snapshot, what its objects wait for, and the warning about a manager that is not running."""
+
+    snapshot: Snapshot
+    waits: tuple[Wait, ...]
+    manager_hint: str = ""
+
+    def list_waits(self, *items: JsonObject) -> list[Wait]:
+        """Return the waits of these summaries that need a person."""
+        return [wait for wait in self.waits if wait.steps and any(wait.item is item for item in items)]
+
+
+class ViewReader:
+    """The cluster and the checkouts, as the user sees them."""
+
+    def __init__(self, client: KubeClient, options: ViewOptions) -> None:
+        self.client, self.options = client, options
+        self.health = HealthReader(client)
+        self._histories = HistoryReader(options.directories)
+        self._state: tuple[float, ClusterState] | None = None
+        self._state_lock, self._git_lock, self._diff_lock = asyncio.Lock(), asyncio.Lock(), asyncio.Lock()
+
+    def close(self) -> None:
+        self.health.close()
+
+    async def read_state(self) -> ClusterState:
+        """Return a state that is at most `FRESH_S` old.
+
+        Raises:
+            GitopsError: the cluster is unreachable, or rejects the credentials.
+        """
+        clock = self.client.clock
+        async with self._state_lock:
+            if self._state is None or clock.boot_s() - self._state[0] >= FRESH_S:
+                state = await self._fetch_state()
+                self._state = clock.boot_s(), state
+            return self._state[1]
+
+    async def read_history(self, source: JsonObject) -> History:
+        async with self._git_lock:
+            return await asyncio.to_thread(self._histories.read, source, now=self.client.clock.wall())
+
+    async def read_diff(self, sync: JsonObject, source: JsonObject) -> Comparison:
+        """Compare the accepted revision with the cluster, by dry runs. The work tree is never used.
+
+        Raises:
+            GitopsError: no revision is accepted, no checkout has it, or the Sync's documents cannot be read.
+        """
+        (namespace, name), revision = get_key(sync), get_str(source, "status", "accepted", "revision")
+        if not revision:
+            raise NotFound("its source has no accepted commit", hint="see the page of the source")
+        directory = await asyncio.to_thread(find_checkout, self.options.directories, source)
+        settings = DiffOptions(ClusterTarget(None, None, namespace), name, directory, revision, self.options.as_sync)
+        async with self._diff_lock:
+            return await run_diff_with_client(self.client, settings)
+
+    async def _fetch_state(self) -> ClusterState:
+        snapshot = await fetch_snapshot(self.client, namespace=self.options.target.namespace)
+        inventories: dict[Key, Mapping[ObjectId, str]] = {}
+        waits = [
+            wait.with_file(await self._find_file(wait, snapshot, inventories)) if wait.needs_file else wait
+            for wait in list_waits(snapshot)
+        ]
+        managed = snapshot.list_summaries(resources.GIT_SOURCE, resources.SYNC)
+        return ClusterState(snapshot, tuple(waits), await fetch_manager_hint(self.client, managed) if managed else "")
+
+    async def _find_file(self, wait: Wait, snapshot: Snapshot, inventories: dict[Key, Mapping[ObjectId, str]]) -> str:
+        obj = snapshot.objects[get_str(wait.item, "kind")][get_key(wait.item)]
+        owner = parse_owner(obj)
+        if owner is None:
+            return ""
+        key = (owner.namespace, owner.sync)
+        if key not in inventories:
+            try:
+                inventories[key] = await fetch_declaring_files(self.client, *key)
+            except Forbidden:
+                inventories[key] = {}
+        return inventories[key].get(ObjectId.from_object(obj), "")

@@ -1,0 +1,151 @@
+"""The web server of `gitops-ctl ui`.
+
+It answers with the user's cluster credentials, so only that user's browser may reach it (ADR 0039):
+
+- It listens on loopback, which keeps other machines out.
+- Every path starts with a random token, which keeps other local users out.
+- It answers only to a loopback name in `Host`, which defeats DNS rebinding.
+"""
+
+import asyncio
+import hmac
+import os
+from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import asynccontextmanager, closing
+from functools import partial
+from typing import Final
+
+from aiohttp import web
+
+from gitops_ctl.cli.templating import read_asset, render_template
+from gitops_ctl.cli.ui.links import Links
+from gitops_ctl.cli.ui.pages import PAGES, Page, PageRequest, Values
+from gitops_ctl.cli.ui.reader import ClusterState, ViewOptions, ViewReader
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError, Unavailable
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.local.ports import LOOPBACK
+
+STATE_DEADLINE_S: Final = 30.0
+_HOST_NAMES: Final = (LOOPBACK, "localhost", "[::1]")
+"""With any port, so that `ssh -L` may use another one."""
+_ASSETS: Final = {"style.css": "text/css", "live.js": "text/javascript", "icon.svg": "image/svg+xml"}
+_HEADERS: Final = {
+    "Content-Security-Policy": (
+        "default-src 'none'; style-src 'self'; script-src 'self'; img-src 'self'; connect-src 'self'; "
+        "form-action 'self'; base-uri 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'; "
+        "trusted-types 'none'"
+    ),
+    "Referrer-Policy": "no-referrer",  # a link to a forge must not carry the token
+    "Cache-Control": "no-store",
+    "X-Content-Type-Options": "nosniff",
+    "Cross-Origin-Opener-Policy": "same-origin",
+    "Cross-Origin-Resource-Policy": "same-origin",
+}
+
+_Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
+
+
+@asynccontextmanager
+async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, token: str) -> AsyncIterator[str]:
+    """Serve the view, and yield its address. Port 0 means any free one.
+
+    Raises:
+        Refused: USAGE, the port cannot be used.
+        GitopsError: the cluster is unreachable, or rejects the credentials.
+    """
+    with closing(ViewReader(client, options)) as reader:
+        await _read_state(reader)
+        runner = web.AppRunner(_build_application(reader, token), access_log=None, shutdown_timeout=1.0)
+        await runner.setup()
+        try:
+            await _listen(runner, port)
+            yield f"http://{LOOPBACK}:{runner.addresses[0][1]}/{token}/"
+        finally:
+            await runner.cleanup()
+
+
+async def _listen(runner: web.AppRunner, port: int) -> None:
+    try:
+        await web.TCPSite(runner, LOOPBACK, port).start()
+    except OSError as error:
+        raise Refused(
+            f"cannot listen on the port: {os.strerror(error.errno or 0)}",
+            code=ErrorCode.USAGE,
+            subject=f"{LOOPBACK}:{port}",
+            hint="choose another --port, or omit it to get a free one",
+        ) from error
+
+
+def _build_application(reader: ViewReader, token: str) -> web.Application:
+    @web.middleware
+    async def guard(request: web.Request, handler: _Handler) -> web.StreamResponse:
+        _authorize(request, token)
+        return await handler(request)
+
+    application = web.Application(middlewares=[guard])
+    application.on_response_prepare.append(_add_headers)
+    for page in PAGES:
+        application.router.add_get(f"/{token}{page.path}", partial(_serve_page, reader, Links(token), page))
+    application.router.add_get(f"/{token}", partial(_redirect, f"/{token}/"))
+    for name in _ASSETS:
+        application.router.add_get(f"/{token}/{name}", partial(_serve_asset, name))
+    return application
+
+
+def _authorize(request: web.Request, token: str) -> None:
+    host = request.headers.get("Host", "").lower()
+    name, _, port = host.rpartition(":")
+    if (name if port.isdecimal() else host) not in _HOST_NAMES:
+        raise web.HTTPMisdirectedRequest(text=f"This view answers only to {LOOPBACK} and localhost.\n")
+    given = request.raw_path.removeprefix("/").partition("/")[0]
+    if not hmac.compare_digest(given.encode(errors="replace"), token.encode()):
+        raise web.HTTPForbidden(text="Open the address that `gitops-ctl ui` printed. It changes with each start.\n")
+
+
+async def _add_headers(_request: web.Request, response: web.StreamResponse) -> None:
+    response.headers.update(_HEADERS)
+
+
+async def _redirect(location: str, _request: web.Request) -> web.Response:
+    raise web.HTTPFound(location)
+
+
+async def _serve_asset(name: str, _request: web.Request) -> web.Response:
+    return web.Response(text=read_asset(name), content_type=_ASSETS[name])
+
+
+async def _read_state(reader: ViewReader) -> ClusterState:
+    try:
+        async with asyncio.timeout(STATE_DEADLINE_S):
+            return await reader.read_state()
+    except TimeoutError:
+        raise Unavailable(f"the API server did not answer within {STATE_DEADLINE_S:g} s") from None
+
+
+async def _serve_page(reader: ViewReader, links: Links, page: Page, request: web.Request) -> web.Response:
+    """Render a page. An error is a page too, which keeps reloading, so the view recovers by itself."""
+    key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
+    state: ClusterState | None = None
+    template, status = page.template, 200
+    values: Values
+    try:
+        state = await _read_state(reader)
+        values = await page.build(PageRequest(reader, state, key, request.query))
+    except GitopsError as error:
+        template, status, values = "error", _get_status(error), {"error": error}
+    text = render_template(
+        f"ui/{template}.html",
+        **values,
+        view=page,
+        state=state,
+        links=links,
+        options=reader.options,
+        forbidden=[kind for kind in page.kinds if state is not None and kind in state.snapshot.forbidden],
+    )
+    return web.Response(text=text, status=status, content_type="text/html")
+
+
+def _get_status(error: GitopsError) -> int:
+    statuses = ((Forbidden, 403), (NotFound, 404), (TransientError, 503))
+    return next((status for kind, status in statuses if isinstance(error, kind)), 502)
