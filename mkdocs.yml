@@ -77,6 +77,7 @@ nav:
           - howto/plan-a-rollout.md
           - howto/follow-a-rollout.md
           - howto/drain.md
+          - howto/release-a-device.md
           - howto/one-switch-upgrade.md
       - Talos and Cilium:
           - howto/cluster-worker.md
@@ -118,6 +119,7 @@ nav:
       - reference/forges.md
       - reference/rollouts.md
       - reference/drain.md
+      - reference/worker-accounts.md
       - reference/app-hosting.md
       - reference/device-permissions.md
       - reference/cilium-values.md

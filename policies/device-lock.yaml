@@ -1,6 +1,7 @@
 # While a rollout has locked a device, its spec, protected labels and identity change approval are frozen, because the
-# rollout was admitted for those values. A device with a lock, an open session or a handoff cannot be deleted. This
-# policy has no parameter, so a missing one cannot block the deletion of a namespace.
+# rollout was admitted for those values. A device with a lock, an open session or a handoff cannot be deleted, and an
+# accepted handoff request cannot be withdrawn. This policy has no parameter, so a missing one cannot block the deletion
+# of a namespace.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -57,6 +58,10 @@ spec:
         'the campaign ' + variables.campaign + ' has the device: ' + variables.changed.join(', ') +
         ' stays until it lets go; the change waits in Git'
       message: a campaign has the device
+      reason: Forbidden
+    - expression: >-
+        variables.isDeletion || !variables.openHandoff || !('annotation topology.cisco.vk/request-legacy-handoff' in variables.changed)
+      message: topology.cisco.vk/request-legacy-handoff cannot change until the handoff is Complete
       reason: Forbidden
     - expression: "!variables.isDeletion || !(variables.isLocked || variables.openSession || variables.openHandoff)"
       messageExpression: >-

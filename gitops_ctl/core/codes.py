@@ -234,6 +234,10 @@ class ErrorCode(enum.Enum):
     IMAGE_DIGEST_MISMATCH = ErrorSpec(4135, "image-digest-mismatch", "SourceDigestMismatch", "correct the digest in the plan, or the image on the server")
     SPOOL_FULL = ErrorSpec(4136, "spool-full", "SpoolFull", "raise --spool-limit, or free disk space under --spool-dir")
     WORKER_WITHOUT_POD = ErrorSpec(4140, "worker-without-pod", "WorkerWithoutPod", "start the worker as a Pod, or with a token that is bound to one")
+    ROTATION_PENDING = ErrorSpec(4150, "rotation-pending", "RotationPending", "let the operation finish, or recover it")
+    WORKER_QUARANTINED = ErrorSpec(4151, "worker-quarantined", "WorkerQuarantined", "remove that object if it is still there, find out who made it, and change the devices' credentials")
+    HANDOFF_REJECTED = ErrorSpec(4152, "handoff-rejected", "HandoffRejected", "set the annotation to the device's status.nodeIdentity.nodeUID")
+    HANDOFF_BLOCKED = ErrorSpec(4153, "handoff-blocked", "HandoffBlocked", "finish or remove what the message names")
 
     # 90xx: gitops-ctl itself and the local system
     INTERNAL = ErrorSpec(9001, "internal", "InternalError", "report it with the log lines of this reconcile")

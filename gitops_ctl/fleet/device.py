@@ -12,6 +12,7 @@ from typing import Final
 from msgspec import Struct
 
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects
+from gitops_ctl.fleet.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.fleet.json_fields import (
     get_int_field,
     get_optional_object,
@@ -242,6 +243,7 @@ class Device(Struct, frozen=True):
     deleting: bool
     spec: JsonObject
     status: JsonObject
+    handoff: HandoffPhase = HandoffPhase.NONE
 
     @property
     def is_journal_lost(self) -> bool:
@@ -288,6 +290,7 @@ def decode_device(obj: JsonObject) -> Device:
         deleting="deletionTimestamp" in meta,
         spec=spec,
         status=status,
+        handoff=get_handoff_phase(obj),
     )
 
 

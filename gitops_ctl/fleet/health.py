@@ -195,8 +195,8 @@ def _has_reported(writer: NodeCondition | None, device: Device) -> bool:
 
 
 def is_in_fleet(device: Device, policy: FleetPolicy) -> bool:
-    """Return True if the fleet selector matches the device and it is not retired."""
-    return device.retired is None and matches_fleet(policy, device.labels)
+    """Return True if the fleet selector matches the device and it is neither retired nor released."""
+    return device.retired is None and not device.handoff.is_released and matches_fleet(policy, device.labels)
 
 
 def evaluate_member(

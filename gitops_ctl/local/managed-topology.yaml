@@ -1307,6 +1307,9 @@ spec:
   - name: missing
     expression: 'object == null ? [] : [''device-namespace'', ''device-name'', ''device-uid'', ''app-worker-username'', ''network-worker-username'',
       ''worker-protocol''].map(name, ''topology.cisco.vk/'' + name).filter(name, !(name in variables.marks))'
+  - name: isRelease
+    expression: variables.isUpdate && !('topology.cisco.vk/managed' in variables.marks) && 'topology.cisco.vk/legacy-handoff'
+      in variables.marks && variables.marks['topology.cisco.vk/legacy-handoff'] == object.metadata.uid
   - name: labels
     expression: 'object != null && has(object.metadata.labels) ? object.metadata.labels : {}'
   - name: oldLabels
@@ -1344,7 +1347,7 @@ spec:
       not by '' + variables.user + '': change the CiscoDevice in Git'''
     message: the Node of a CiscoDevice is written by the manager of gitops-ctl and its worker only
     reason: Forbidden
-  - expression: '!variables.isManager || size(variables.missing) == 0'
+  - expression: '!variables.isManager || size(variables.missing) == 0 || variables.isRelease'
     messageExpression: '''the binding of a Node lacks '' + variables.missing.join('', '')'
     message: the binding of a Node is not complete
   - expression: '!variables.isManager || object == null || !(''topology.cisco.vk/node-uid'' in variables.marks) || (has(object.metadata.uid)

@@ -12,10 +12,13 @@ from dataclasses import dataclass
 from functools import cache
 from typing import Final
 
+import msgspec
+
 from gitops_ctl.api.schemas.manifests import find_manifest
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Forbidden, Refused
-from gitops_ctl.core.json_value import JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.loader import load
 from gitops_ctl.fleet import names
 from gitops_ctl.kube.client import KubeClient
@@ -91,11 +94,15 @@ def build_probes(namespace: str) -> Iterator[AdmissionProbe]:
     )
 
 
-async def verify_policies(client: KubeClient, namespace: str) -> None:
+async def verify_policies(client: KubeClient, namespace: str) -> str:
     """Verify the probes, the workers' ClusterRoles, the policies and their bindings.
 
     Args:
         namespace: the manager's namespace, which holds the policies' parameter object.
+
+    Returns:
+        The account epoch. It changes whenever a policy that protects the workers' accounts, or its binding, was edited
+        or recreated, because anyone might have obtained a token meanwhile.
 
     Raises:
         BlockedError: a policy is not enforced, or a policy or role differs from this release.
@@ -103,6 +110,7 @@ async def verify_policies(client: KubeClient, namespace: str) -> None:
     """
     await verify_denials(client, build_probes(namespace))
     is_configuring = False
+    protecting: list[JsonValue] = []
     for name in WORKER_PERMISSIONS:
         role = await client.find(f"/apis/rbac.authorization.k8s.io/v1/clusterroles/{ROLE_PREFIX}{name}")
         if message := check_role(role, name):
@@ -117,6 +125,14 @@ async def verify_policies(client: KubeClient, namespace: str) -> None:
             continue  # no namespace is configured for workers, so none are created
         if message := check_policy(policy, desired) or check_binding(binding, desired, namespace=namespace):
             raise _unverified_error(name, message)
+        if name in _NAMESPACE_SCOPED:
+            protecting += [_get_version(obj or {}) for obj in (policy, binding)]
+    return digest_bytes(msgspec.json.encode(protecting, order="sorted"))
+
+
+def _get_version(obj: JsonObject) -> JsonValue:
+    """Return what identifies an object's spec. Labels and annotations change with every chart upgrade."""
+    return [get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation"), get_object(obj, "spec")]
 
 
 async def verify_denials(client: KubeClient, probes: Iterable[AdmissionProbe]) -> None:

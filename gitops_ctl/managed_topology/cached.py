@@ -17,11 +17,13 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import hosts_apps
+from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.json_fields import get_time
 from gitops_ctl.fleet.worker_revision import get_device_secrets
 from gitops_ctl.kube.runtime.cache import Cache
 from gitops_ctl.managed_topology.devices.plan.identity import IdentityClaim
-from gitops_ctl.managed_topology.devices.plan.maintenance import has_open_claim
+from gitops_ctl.managed_topology.devices.plan.maintenance import get_holder, has_open_claim
+from gitops_ctl.managed_topology.settlement import HOLDER_ROTATION
 
 _encode: Final = msgspec.json.Encoder(order="deterministic").encode
 _decode: Final = msgspec.json.Decoder(dict[str, object]).decode
@@ -75,6 +77,7 @@ class CachedDevice(NamedTuple):
         has_finalizer: it has our finalizer.
         secrets: the Secrets that it refers to.
         app_node: the Node that is bound to it, if it hosts applications.
+        is_released: a handoff has taken it from the workers.
         is_settled: it is Ready and the node plane is proven, so heartbeats matter only once evidence is due.
         observed_at: when its evidence was last renewed.
         heartbeat_floor: all Node heartbeats from this time on prove the same; empty if there is no such time.
@@ -88,6 +91,7 @@ class CachedDevice(NamedTuple):
     has_finalizer: bool
     secrets: tuple[str, ...]
     app_node: str
+    is_released: bool
     is_settled: bool
     observed_at: str
     heartbeat_floor: str
@@ -115,6 +119,7 @@ def trim_device(obj: JsonObject) -> CachedDevice:
         has_finalizer=names.DEVICE_FINALIZER in get_list(metadata, "finalizers"),
         secrets=tuple(name for name in get_device_secrets(spec) if name),
         app_node=get_str(status, "nodeIdentity", "nodeName") if hosts_apps(spec) else "",
+        is_released=get_handoff_phase(obj).is_released,
         is_settled=get_str(status, "phase") == "Ready" and is_proven,
         observed_at=get_str(health, "observedAt"),
         heartbeat_floor=_latest(
@@ -177,6 +182,7 @@ class CachedLease(NamedTuple):
     device: NamespacedName
     key: str
     purpose: str
+    is_fenced: bool
 
     def unpack(self) -> JsonObject | None:
         """Return the Lease, if it is kept."""
@@ -195,6 +201,7 @@ def trim_lease(obj: JsonObject) -> CachedLease:
         NamespacedName(intern(get_str(annotations, names.DEVICE_NAMESPACE)), get_str(annotations, names.DEVICE_NAME)),
         get_str(metadata, "labels", names.LEASE_DEVICE),
         purpose,
+        get_holder(obj) == HOLDER_ROTATION,
     )
 
 

@@ -16,6 +16,7 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.identity import device_key
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import (
+    CLUSTER_ROLE_BINDING,
     CONFIG_MAP,
     DAEMON_SET,
     DEPLOYMENT,
@@ -23,6 +24,7 @@ from gitops_ctl.kube.resources import (
     LEASE,
     NODE,
     POD,
+    ROLE_BINDING,
     ROLLOUT,
     SECRET,
     SERVICE_ACCOUNT,
@@ -45,10 +47,12 @@ from gitops_ctl.managed_topology.cached import (
 from gitops_ctl.managed_topology.devices.plan.health import EvidenceNeeds, parse_evidence_needs
 from gitops_ctl.managed_topology.devices.plan.identity import IdentityClaim
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
+from gitops_ctl.managed_topology.workers.audit import list_account_subjects
 from gitops_ctl.managed_topology.workers.plan import OWNED
 
 BY_CLAIM: Final = "claim"
 BY_DEVICE: Final = "device"
+BY_FENCE: Final = "fence"
 BY_SECRET: Final = "named secret"  # noqa: S105  an index
 _DEVICE_PAGE_SIZE: Final = 100
 """A device with network samples takes 50 KiB or more, and a process keeps the memory of its largest page."""
@@ -80,6 +84,7 @@ class TopologyCaches:
             client, LEASE, trim=trim_lease, selector=names.LEASE_DEVICE, timing=timing
         )
         self.leases.cache.add_index(BY_DEVICE, lambda _key, lease: [lease.key])
+        self.leases.cache.add_index(BY_FENCE, lambda _key, lease: [lease.device.namespace] if lease.is_fenced else [])
         self.pods = whole(POD, _OWNED)
         self.deployments = whole(DEPLOYMENT, _OWNED)
         self.accounts: Informer[None] = Informer(
@@ -92,6 +97,9 @@ class TopologyCaches:
         self.upgrades.cache.add_index(BY_DEVICE, lambda _key, upgrade: [str(upgrade.device)])
         self.daemon_sets: Informer[JsonObject] = Informer(client, DAEMON_SET, trim=_trim_daemon_set, timing=timing)
         """Used only for a warning, so nothing waits for it to sync."""
+        audited = (ROLE_BINDING, CLUSTER_ROLE_BINDING) if options.quarantine else ()
+        self.bindings = [Informer(client, kind, trim=list_account_subjects, timing=timing) for kind in audited]
+        """They only trigger audits, so nothing waits for them either."""
         self.secrets: dict[str, Informer[str]] = {}
         self.list_config_secrets: Callable[[str], Iterable[str] | None] = lambda _namespace: ()
         """Returns the Secrets that a namespace's IOSXEConfigs may use, or None while unknown; set by the manager."""
@@ -188,6 +196,10 @@ class TopologyCaches:
         entries = self.leases.cache.entries()
         return {key: entries[key] for key in keys if entries[key].value.purpose == purpose}
 
+    def find_fenced_leases(self, namespace: str) -> list[NamespacedName]:
+        """Return the Leases that a rotation holds for the devices of a namespace."""
+        return sorted(self.leases.cache.by_index(BY_FENCE, namespace))
+
     def upgraded_at(self, device: NamespacedName) -> datetime | None:
         """Return the latest completion time among the device's unsettled upgrades."""
         upgrades = map(self.upgrades.cache.get, self.upgrades.cache.by_index(BY_DEVICE, str(device)))
@@ -280,7 +292,7 @@ class TopologyInformers:
         caches = self._caches
         if not caches.is_needed:
             return
-        self._start((*caches.fleet_informers, caches.daemon_sets))
+        self._start((*caches.fleet_informers, caches.daemon_sets, *caches.bindings))
         for namespace in sorted({key.namespace for key in caches.devices.cache}):
             is_new = namespace not in caches.secrets
             informer = caches.get_secret_informer(namespace)

@@ -61,7 +61,7 @@ class ManagedTopologyController(ManagedController):
         self.caches = TopologyCaches(client, options=self.options, timing=timing)
         self._client, self._bind, self._emit = client, bind, emit
         self._retry = pace or RetryIntervals(blocked_s=self.options.resync_s)
-        self._may_write = False
+        self._may_write, self._epoch = False, ""
         self._require_leader, self.verify_admission = require, prove
         self._deployments = WorkerDeployments(self.caches, self.options)
         deps = TopologyDependencies(
@@ -71,6 +71,7 @@ class ManagedTopologyController(ManagedController):
             clock=client.clock,
             emit=emit,
             policy=lambda: self.policy,
+            epoch=lambda: self._epoch,
             require_leader=self.require_writable,
             options=self.options,
         )
@@ -115,7 +116,7 @@ class ManagedTopologyController(ManagedController):
             if self.caches.is_needed and not self._may_write:
                 self._require_leader()
                 await require_no_foreign_leader(self._client)
-                await self.verify_admission(self._client, self.options.namespace)
+                self._epoch = await self.verify_admission(self._client, self.options.namespace)
                 self._may_write = True
                 self._enqueue_devices()
             policy = await self._bind(key.namespace, key.name) if obj is not None and self._may_write else None
@@ -165,6 +166,17 @@ class ManagedTopologyController(ManagedController):
         for informer in (caches.pods, caches.deployments):
             informer.add_handler(self._on_worker)
         caches.accounts.add_handler(lambda change: self.enqueue_workers(change.key.namespace))
+        for bindings in caches.bindings:
+            bindings.add_handler(self._on_binding)
+
+    def _on_binding(self, change: CacheChange[frozenset[str]]) -> None:
+        if self.policy is None:
+            return
+        accounts = (self.policy.app_hosting_account, self.policy.network_management_account)
+        for user in {user for subjects in change.values for user in subjects or ()}:
+            namespace, _, account = user.removeprefix("system:serviceaccount:").partition(":")
+            if account in accounts and namespace in self.caches.secrets:
+                self.enqueue_workers(namespace)
 
     def _add_secret_handler(self, namespace: str, informer: Informer[str]) -> None:
         def changed(change: CacheChange[str]) -> None:
@@ -183,7 +195,7 @@ class ManagedTopologyController(ManagedController):
             return  # only our own evidence changed, and that reconcile scheduled the next one
         self._enqueue_policy()
         self.queues["ciscodevice"].add(change.key)
-        if old is not None and new is not None and (old.spec_key, old.app_node) == (new.spec_key, new.app_node):
+        if old is not None and new is not None and _get_worker_inputs(old) == _get_worker_inputs(new):
             return
         self.enqueue_workers(change.key.namespace)
         # A device that lost a claim to this one may win it now.
@@ -220,6 +232,8 @@ class ManagedTopologyController(ManagedController):
             return  # only renewed
         for lease in (item for item in (old, new) if item is not None):
             self.queues["ciscodevice"].add(lease.device)
+            if lease.is_fenced:
+                self.enqueue_workers(lease.device.namespace)
 
     def _on_upgrade(self, change: CacheChange[CachedUpgrade]) -> None:
         old, new = change.values
@@ -253,3 +267,7 @@ class ManagedTopologyController(ManagedController):
         generations = [get_int(obj, "metadata", "generation") for obj in (old, new) if obj is not None]
         if len(generations) < 2 or generations[0] != generations[1]:
             self.enqueue_workers(change.key.namespace)
+
+
+def _get_worker_inputs(device: CachedDevice) -> tuple[object, ...]:
+    return device.spec_key, device.app_node, device.is_released

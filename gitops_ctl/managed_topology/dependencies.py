@@ -14,8 +14,8 @@ from gitops_ctl.managed_topology.workers.observed import WorkerDeployments
 BindPolicy = Callable[[str, str], Awaitable[FleetPolicy]]
 """Validates the policy ConfigMap with the given namespace and name, and binds it to its ledger."""
 
-VerifyAdmission = Callable[[KubeClient, str], Awaitable[None]]
-"""Raises unless the admission policies are verified to be enforced. Takes the manager's namespace."""
+VerifyAdmission = Callable[[KubeClient, str], Awaitable[str]]
+"""Takes the manager's namespace and returns the account epoch. Raises unless the admission policies are enforced."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +24,7 @@ class TopologyDependencies:
 
     Attributes:
         policy: returns the current policy, or None if there is no usable one.
+        epoch: returns the account epoch, which is known whenever there is a policy.
         require_leader: raises if this process may not write. Called before writes.
     """
 
@@ -33,5 +34,6 @@ class TopologyDependencies:
     clock: Clock
     emit: Emit
     policy: Callable[[], FleetPolicy | None]
+    epoch: Callable[[], str]
     require_leader: Callable[[], None]
     options: ManagedTopologyOptions

@@ -26,6 +26,7 @@ class ManagedTopologyOptions:
         worker_pull_secrets: image pull Secrets, in each worker's namespace.
         worker_storage_class: for new journal volumes; empty uses the cluster default.
         worker_fs_group: group that owns the workers' volumes; 0 if the platform assigns it, as OpenShift does.
+        quarantine: audit the workers' accounts, and replace an exposed one at once.
         image_source_allow: non-public networks that image sources may be in.
         unsaved_blocks: an unsaved device configuration blocks the upgrade instead of causing a warning.
         resync_s: maximum time until anything that is not ready is reconciled again.
@@ -41,6 +42,7 @@ class ManagedTopologyOptions:
     worker_pull_secrets: tuple[str, ...] = ()
     worker_storage_class: str = ""
     worker_fs_group: int = 65532
+    quarantine: bool = False
     image_source_allow: tuple[str, ...] = ()
     unsaved_blocks: bool = True
     resync_s: float = 15.0

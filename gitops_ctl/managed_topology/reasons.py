@@ -35,6 +35,11 @@ class DeviceReason(enum.StrEnum):
     TOPOLOGY_CONFLICT = "TopologyConflict"
     SECRET_MISSING = "SecretMissing"  # noqa: S105  a reason
     MATERIAL_INVALID = "WorkerMaterialInvalid"
+    WORKER_QUARANTINED = "WorkerQuarantined"
+
+    HANDOFF_IN_PROGRESS = "HandoffInProgress"
+    HANDOFF_COMPLETE = "HandoffComplete"
+    NOT_ENROLLED = "NotEnrolled"
 
 
 @dataclass(frozen=True, slots=True)

@@ -1371,7 +1371,8 @@ spec:
                 type: object
               legacyHandoff:
                 x-kubernetes-preserve-unknown-fields: true
-                description: Handoff record of cisco-virtual-kubelet, preserved unchanged.
+                description: Record of the handoff that releases the device, with its `phase`. One of cisco-virtual-kubelet
+                  is preserved.
                 type: object
               workerTopology:
                 maxLength: 63

@@ -88,6 +88,9 @@ spec:
             {{- if .Values.managedTopology.enabled }}
             - --managed-topology
             - --fleet-policy={{ .Values.managedTopology.fleetPolicy }}
+            {{- if .Values.managedTopology.quarantine }}
+            - --worker-quarantine
+            {{- end }}
             {{- end }}
             {{- if or .Values.managedTopology.enabled $controllers }}
             - --worker-image={{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) }}

@@ -329,7 +329,7 @@ class DeviceStatus(CiscoModel):
     """Preflight results, one entry per rollout. Written by the network worker."""
     retired: Retirement | None = None
     legacy_handoff: OpaqueStatus | None = None
-    """Handoff record of cisco-virtual-kubelet, preserved unchanged."""
+    """Record of the handoff that releases the device, with its `phase`. One of cisco-virtual-kubelet is preserved."""
     worker_topology: Annotated[str, Field(max_length=63)] | None = None
     """Worker placement reported by cisco-virtual-kubelet, preserved unchanged."""
     worker_capabilities: Annotated[tuple[OpaqueStatus, ...], Field(max_length=64)] = ()

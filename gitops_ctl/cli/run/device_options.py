@@ -67,6 +67,11 @@ _FLAGS: Final = (
         help="fsGroup of the workers. 0 leaves it to the platform, as OpenShift requires.",
     ),
     click.option(
+        "--worker-quarantine",
+        is_flag=True,
+        help="Replace a worker's ServiceAccount at once if it has a foreign binding, token or Pod.",
+    ),
+    click.option(
         "--image-source-allow",
         type=NetworkType(),
         multiple=True,
@@ -118,6 +123,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             worker_pull_secrets=tuple(given.pop("worker_pull_secret")),
             worker_storage_class=given.pop("worker_storage_class"),
             worker_fs_group=given.pop("worker_fs_group"),
+            quarantine=given.pop("worker_quarantine"),
             image_source_allow=tuple(allowed),
             unsaved_blocks=unsaved == "block",
             resync_s=resync_s,

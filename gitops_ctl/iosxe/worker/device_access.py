@@ -67,7 +67,7 @@ async def access_device(deps: ConfigWorkerDependencies, key: NamespacedName) -> 
     """
     context = deps.devices.find_context(key)
     missing = ConfigBlocked(
-        "DeviceNotFound", f"CiscoDevice {key} does not exist or is retired", retry_s=CLUSTER_RETRY_S
+        "DeviceNotFound", f"CiscoDevice {key} does not exist, or is retired or released", retry_s=CLUSTER_RETRY_S
     )
     if context is None:
         raise missing

@@ -12,10 +12,13 @@ from functools import partial
 from typing import Any
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.fleet import names
+from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.json_fields import get_str_map, get_time
 from gitops_ctl.fleet.policy.evaluate import FleetPolicy, matches_fleet
 from gitops_ctl.kube.errors import KindNotServed
@@ -25,6 +28,7 @@ from gitops_ctl.kube.runtime.expectations import Expectations
 from gitops_ctl.kube.runtime.expectations import ExpectedWrite as WrittenVersion
 from gitops_ctl.managed_topology.dependencies import TopologyDependencies
 from gitops_ctl.managed_topology.devices import leases
+from gitops_ctl.managed_topology.devices.handoff import DeviceHandoff, HandoffStep
 from gitops_ctl.managed_topology.devices.plan.conditions import TopologyState
 from gitops_ctl.managed_topology.devices.plan.health import get_freshness_limit, seconds_until_due
 from gitops_ctl.managed_topology.devices.plan.identity import (
@@ -80,6 +84,7 @@ class DeviceReconciler:
         self.counts: Counter[str] = Counter()
         self._deps = deps
         self._written = PendingWrites(deps)
+        self._handoff = DeviceHandoff(deps.client, emit=deps.emit, require_leader=deps.require_leader)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Reconcile one device and its Node.
@@ -101,6 +106,10 @@ class DeviceReconciler:
     async def _reconcile_device(self, device: JsonObject) -> float | None:
         policy = self._deps.policy()
         is_ours = names.DEVICE_FINALIZER in get_list(device, "metadata", "finalizers")
+        if get_handoff_phase(device).is_released:
+            if is_ours or (policy is not None and matches_fleet(policy, get_str_map(device, "metadata", "labels"))):
+                await self._advance_handoff(device)
+            return None
         if get_str(device, "metadata", "deletionTimestamp"):
             message = find_deletion_blocker(device)
             if is_ours and not message:
@@ -112,10 +121,20 @@ class DeviceReconciler:
             return None
         if not is_ours:
             device = await self._add_finalizer(device)
-        context = _DeviceContext(self._deps, policy, self._written, device)
+        handoff = await self._advance_handoff(device)
+        if handoff.written is not None:
+            return None
+        context = _DeviceContext(self._deps, policy, self._written, device, handoff.condition)
         requeue_after_s = await context.run()
         self.counts[context.phase] += 1
         return requeue_after_s
+
+    async def _advance_handoff(self, device: JsonObject) -> HandoffStep:
+        """The watch event of a write enqueues the device for the next step."""
+        step = await self._handoff.advance(device)
+        if step.written is not None:
+            self._written.add(NamespacedName.from_object(device), step.written)
+        return step
 
     async def _add_finalizer(self, device: JsonObject) -> JsonObject:
         """Must run before anything is created for the device."""
@@ -155,8 +174,14 @@ class _DeviceContext:
     """One reconcile of a device that is not being finalized."""
 
     def __init__(
-        self, deps: TopologyDependencies, policy: FleetPolicy, written: "PendingWrites", device: JsonObject
+        self,
+        deps: TopologyDependencies,
+        policy: FleetPolicy,
+        written: "PendingWrites",
+        device: JsonObject,
+        handoff: Condition | None,
     ) -> None:
+        self._handoff = handoff
         self._deps, self._policy, self._written, self._device = deps, policy, written, device
         self._key = key = NamespacedName.from_object(device)
         self.phase = ""
@@ -175,7 +200,8 @@ class _DeviceContext:
         topology = self._evaluate(node)
         step = self._plan_maintenance(topology, upgrade)
         written = await self._write_node(topology, step)
-        if topology.identity is None and written is not None:
+        # A handoff deletes the mutation Lease to keep the workers from the device.
+        if topology.identity is None and written is not None and not get_handoff_phase(device):
             await leases.ensure(self._deps, self._policy, device, written)
         if written is not node:
             topology = self._evaluate(written)
@@ -245,7 +271,13 @@ class _DeviceContext:
             device, topology.node, app, desired=self._get_desired_revision(app), now=self._now
         )
         proof = prove_network_revision(device, network, desired=self._get_desired_revision(network), now=self._now)
-        gnoi = GnoiInputs(device=device, spec_problem=validate_gnoi_spec(device), versions=versions, proof=proof)
+        gnoi = GnoiInputs(
+            device=device,
+            spec_problem=validate_gnoi_spec(device),
+            versions=versions,
+            proof=proof,
+            quarantine=self._deps.workers.get_quarantine(self._key.namespace),
+        )
         return DeviceResult(
             topology=topology,
             maintenance=step,
@@ -255,6 +287,7 @@ class _DeviceContext:
             now=self._now,
             freshness_s=self._freshness_s,
             upgraded_at=self._deps.caches.upgraded_at(self._key),
+            handoff=self._handoff,
         )
 
     def _get_desired_revision(self, plane: WorkerDeployment) -> str:
@@ -319,6 +352,10 @@ class _DeviceContext:
         is_write = get_holder(self._get_lease()).startswith(names.HOLDER_WRITE)
         return is_write and not is_open(get_object(status, "maintenanceSession"))
 
+    @property
+    def _is_handoff_waiting(self) -> bool:
+        return self._handoff is not None and self._handoff.reason == ErrorCode.HANDOFF_BLOCKED.reason
+
     def _get_requeue_delay(self, status: JsonObject) -> float | None:
         """Requeue soon while anything is not ready, otherwise when the evidence is due."""
         true_types = {
@@ -326,7 +363,7 @@ class _DeviceContext:
             for item in get_list(status, "conditions")
             if isinstance(item, dict) and get_str(item, "status") == "True"
         }
-        if not {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} <= true_types:
+        if not {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} <= true_types or self._is_handoff_waiting:
             return self._deps.options.resync_s
         health = get_object(status, "healthObservation")
         left_s = seconds_until_due(health, now=self._now, freshness_s=self._freshness_s)

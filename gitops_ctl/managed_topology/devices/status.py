@@ -43,6 +43,7 @@ class DeviceResult:
         now: the manager's time.
         freshness_s: the effective evidence limit.
         upgraded_at: the completion time of an unsettled upgrade.
+        handoff: the condition of a handoff that is rejected or waits.
     """
 
     topology: TopologyState
@@ -53,6 +54,7 @@ class DeviceResult:
     now: datetime
     freshness_s: int
     upgraded_at: datetime | None = None
+    handoff: Condition | None = None
 
 
 def build_status(result: DeviceResult) -> JsonObject:
@@ -93,6 +95,8 @@ def _build_conditions(result: DeviceResult) -> Iterable[Condition]:
     gnoi = result.gnoi or get_stored_condition(result.topology.device, names.GNOI_READY)
     if gnoi is not None:
         yield gnoi
+    if result.handoff is not None:
+        yield result.handoff
 
 
 def _build_node_identity(topology: TopologyState) -> JsonObject:

@@ -27,6 +27,7 @@ class WorkerDeployments:
     def __init__(self, caches: TopologyCaches, options: ManagedTopologyOptions) -> None:
         self._caches, self._options = caches, options
         self._known: dict[str, tuple[FleetPolicy, tuple[WorkerDeployment, WorkerDeployment]]] = {}
+        self._quarantines: dict[str, str] = {}
 
     def get(self, policy: FleetPolicy, namespace: str) -> tuple[WorkerDeployment, WorkerDeployment]:
         """Return the node plane and the network plane. Secrets do not affect their templates."""
@@ -37,6 +38,14 @@ class WorkerDeployments:
         planes = (self._observe(tenant, Plane.NODE), self._observe(tenant, Plane.NETWORK))
         self._known[namespace] = (policy, planes)
         return planes
+
+    def get_quarantine(self, namespace: str) -> str:
+        """Return why one of the namespace's accounts is in quarantine, or ""."""
+        return self._quarantines.get(namespace, "")
+
+    def set_quarantine(self, namespace: str, cause: str) -> None:
+        """Record the result of the latest audit, for the conditions of the namespace's devices."""
+        self._quarantines[namespace] = cause
 
     def forget(self, namespace: str) -> None:
         """Invalidate a namespace after one of its Deployments or Pods changed."""

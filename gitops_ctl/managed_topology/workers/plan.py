@@ -6,10 +6,10 @@ Role.
 
 import enum
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.encoding import sha256_json
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
@@ -28,6 +28,8 @@ from gitops_ctl.managed_topology.workers.rbac import PODS_ROLE
 OWNED: Final = {"app.kubernetes.io/managed-by": "gitops-ctl", "app.kubernetes.io/part-of": "managed-topology"}
 """Labels on all worker objects."""
 PLANE_LABEL: Final = "app.kubernetes.io/component"
+ACCOUNT_EPOCH: Final = "topology.cisco.vk/worker-account-epoch"
+"""Annotation of a worker's ServiceAccount: the epoch in which it was created."""
 JOURNAL_DIR: Final = "/var/lib/gitops-ctl/journal"
 SPOOL_DIR: Final = "/var/cache/gitops-ctl/spool"
 ROLE_PREFIX: Final = "cisco-virtual-kubelet-"
@@ -59,6 +61,7 @@ class WorkerNamespace:
         lease_namespace: holds the Leases of its devices.
         freshness_s: maximum evidence age under the fleet policy.
         app_nodes: the Nodes of its devices that host applications.
+        epoch: identifies the admission policies that protect the accounts.
     """
 
     namespace: str
@@ -67,6 +70,7 @@ class WorkerNamespace:
     lease_namespace: str
     freshness_s: int = DEFAULT_OBSERVATION_AGE_S
     app_nodes: Collection[str] = ()
+    epoch: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -77,6 +81,13 @@ class DesiredObject:
     namespace: str
     name: str
     manifest: JsonObject | None
+    plane: Plane
+
+
+def is_worker_object(live: JsonObject) -> bool:
+    """Return True if the object has the labels that the manager gives to a worker's objects."""
+    labels = get_object(live, "metadata", "labels")
+    return all(labels.get(key) == value for key, value in OWNED.items())
 
 
 def username(namespace: str, account: str) -> str:
@@ -113,7 +124,7 @@ def plan_teardown(tenant: WorkerNamespace, options: ManagedTopologyOptions) -> t
     The journal is kept: its record of what was sent is needed if a device returns or is replaced.
     """
     gone = (item for item in desired_objects(tenant, options) if item.resource is not PERSISTENT_VOLUME_CLAIM)
-    return tuple(reversed([DesiredObject(item.resource, item.namespace, item.name, None) for item in gone]))
+    return tuple(reversed([replace(item, manifest=None) for item in gone]))
 
 
 def _plane_objects(
@@ -126,7 +137,8 @@ def _plane_objects(
     ) -> DesiredObject:
         return _build_object(resource, at, name, plane, body if keep else None)
 
-    yield build(SERVICE_ACCOUNT, account, {"automountServiceAccountToken": True})
+    stamp: JsonObject = {"annotations": {ACCOUNT_EPOCH: tenant.epoch}}
+    yield build(SERVICE_ACCOUNT, account, {"metadata": stamp, "automountServiceAccountToken": True})
     has_secrets = exists and bool(tenant.secrets)
     rule: JsonObject = {
         "apiGroups": [""],
@@ -178,12 +190,13 @@ def _app_hosting_objects(tenant: WorkerNamespace, options: ManagedTopologyOption
 def _build_object(resource: Resource, at: str, name: str, plane: Plane, body: JsonObject | None) -> DesiredObject:
     """Return an object with this body, or one that must be absent."""
     scope = {"namespace": at} if resource.namespaced else {}
+    labels = {**OWNED, PLANE_LABEL: plane.value}
     head: JsonObject = {
         "apiVersion": resource.gvk.api_version,
         "kind": resource.gvk.kind,
-        "metadata": {"name": name, **scope, "labels": {**OWNED, PLANE_LABEL: plane.value}},
+        "metadata": {"name": name, **scope, "labels": labels, **get_object(body or {}, "metadata")},
     }
-    return DesiredObject(resource, scope.get("namespace", ""), name, None if body is None else {**head, **body})
+    return DesiredObject(resource, scope.get("namespace", ""), name, None if body is None else {**body, **head}, plane)
 
 
 def _build_claim_spec(options: ManagedTopologyOptions) -> JsonObject:

@@ -1,6 +1,7 @@
 """Reconciles the ServiceAccounts, RBAC objects and Deployments of a namespace's workers."""
 
 from dataclasses import replace
+from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
@@ -8,20 +9,25 @@ from gitops_ctl.core.errors import BlockedError, Forbidden
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.merge_patch import covers
-from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, UPGRADE
+from gitops_ctl.kube.resources import DEPLOYMENT, PERSISTENT_VOLUME_CLAIM, SERVICE_ACCOUNT, UPGRADE
 from gitops_ctl.managed_topology.dependencies import TopologyDependencies
-from gitops_ctl.managed_topology.devices.plan.maintenance import has_open_claim
+from gitops_ctl.managed_topology.settlement import awaits_outcome
+from gitops_ctl.managed_topology.workers.accounts import AccountRotator, AccountState
 from gitops_ctl.managed_topology.workers.observed import build_worker_namespace
 from gitops_ctl.managed_topology.workers.plan import (
-    OWNED,
     ROLE_PREFIX,
     DesiredObject,
     Plane,
+    WorkerNamespace,
     desired_objects,
     get_template_digest,
+    is_worker_object,
     plan_teardown,
 )
 from gitops_ctl.managed_topology.workers.rbac import PODS_ROLE
+
+AUDIT_S: Final = 300.0
+"""Time between audits for quarantine. Bindings are watched, but Roles, token Secrets and foreign Pods are not."""
 
 
 class WorkersReconciler:
@@ -29,6 +35,7 @@ class WorkersReconciler:
 
     def __init__(self, deps: TopologyDependencies) -> None:
         self._deps = deps
+        self._accounts = AccountRotator(deps.client, deps.options, emit=deps.emit, require_leader=deps.require_leader)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Create, update or delete the namespace's worker objects.
@@ -45,26 +52,46 @@ class WorkersReconciler:
         if config_secrets is None:
             return 1.0  # a Role written now would briefly revoke access to these Secrets
         cached = deps.caches.devices.cache.items()
-        devices = [device for device_key, device in cached if device_key.namespace == key.namespace]
+        devices = [device for at, device in cached if at.namespace == key.namespace and not device.is_released]
         secrets = deps.caches.source_secrets(key.namespace)
         named = {name for device in devices for name in device.secrets}
         tenant = build_worker_namespace(policy, key.namespace, secrets={*secrets, *named, *config_secrets})
-        tenant = replace(tenant, app_nodes={device.app_node for device in devices if device.app_node})
-        desired = desired_objects(tenant, deps.options) if devices else plan_teardown(tenant, deps.options)
-        network, retry_s = tenant.accounts[Plane.NETWORK], None
-        for item in desired:
-            if (
-                item.resource is DEPLOYMENT
-                and item.name == network
-                and (upgrade := await self._find_blocking_upgrade(item))
-            ):
-                deps.emit(
-                    _namespace_ref(key), "Normal", "WorkerRolloutPending", f"Deployment {item.name} waits for {upgrade}"
-                )
+        app_nodes = {device.app_node for device in devices if device.app_node}
+        tenant = replace(tenant, app_nodes=app_nodes, epoch=deps.epoch())
+        if devices:
+            return await self._maintain(key, tenant)
+        for item in plan_teardown(tenant, deps.options):
+            if await self._must_wait(key, item):
                 return deps.options.resync_s
-            if not await self._apply_if_allowed(key, item):
-                retry_s = deps.options.resync_s
-        return retry_s
+            await self._apply(item)
+        return None
+
+    async def _maintain(self, key: NamespacedName, tenant: WorkerNamespace) -> float | None:
+        deps, verdicts = self._deps, await self._accounts.advance(tenant)
+        deps.workers.set_quarantine(
+            key.namespace, verdicts[Plane.NETWORK].quarantine or verdicts[Plane.NODE].quarantine
+        )
+        is_done = all(verdict.state is AccountState.CURRENT for verdict in verdicts.values())
+        for item in desired_objects(tenant, deps.options):
+            state = verdicts[item.plane].state
+            if state is AccountState.WITHHELD or (state is AccountState.OUTDATED and item.resource is SERVICE_ACCOUNT):
+                continue
+            if await self._must_wait(key, item) or not await self._apply_if_allowed(key, item):
+                is_done = False
+        if verdicts[Plane.NETWORK].state is not AccountState.WITHHELD:
+            await self._accounts.fence.release(deps.caches.find_fenced_leases(key.namespace))
+        if not is_done:
+            return deps.options.resync_s
+        return AUDIT_S if deps.options.quarantine else None
+
+    async def _must_wait(self, key: NamespacedName, item: DesiredObject) -> bool:
+        """Return True, with an Event, if this would restart a network worker that is observing a claim."""
+        if item.resource is not DEPLOYMENT or item.plane is not Plane.NETWORK:
+            return False
+        if upgrade := await self._find_blocking_upgrade(item):
+            note = f"Deployment {item.name} waits for {upgrade}"
+            self._deps.emit(_namespace_ref(key), "Normal", "WorkerRolloutPending", note)
+        return bool(upgrade)
 
     async def _apply_if_allowed(self, key: NamespacedName, desired: DesiredObject) -> bool:
         """Return False if the chart does not allow app hosting, which must not keep the workers from running."""
@@ -87,14 +114,14 @@ class WorkersReconciler:
         ):
             return ""
         page = await deps.client.list_all(UPGRADE.path(desired.namespace))
-        claimed = sorted(get_str(upgrade, "metadata", "name") for upgrade in page.items if _awaits_outcome(upgrade))
+        claimed = sorted(get_str(upgrade, "metadata", "name") for upgrade in page.items if awaits_outcome(upgrade))
         return f"IOSXESoftwareUpgrade {desired.namespace}/{claimed[0]}" if claimed else ""
 
     async def _apply(self, desired: DesiredObject) -> None:
         """Apply or delete one object. A foreign object is never touched."""
         client, path = self._deps.client, desired.resource.path(desired.namespace, desired.name)
         live = await client.find(path)
-        if live is not None and not _is_owned(live):
+        if live is not None and not is_worker_object(live):
             if desired.manifest is None:
                 return
             self._reject_foreign(desired, live)
@@ -140,20 +167,10 @@ class WorkersReconciler:
         raise error
 
 
-def _awaits_outcome(upgrade: JsonObject) -> bool:
-    """Return True if a worker is observing a claim. A retired device's claim stays open unobserved."""
-    return has_open_claim(upgrade) and get_str(upgrade, "status", "managerAdmission", "state") != "Settled"
-
-
 def _is_settled(claim: JsonObject) -> bool:
     """Return True once a claim has a class or a volume. From then on the server refuses another class or a smaller size."""
     spec = get_object(claim, "spec")
     return "storageClassName" in spec or "volumeName" in spec
-
-
-def _is_owned(live: JsonObject) -> bool:
-    labels = get_object(live, "metadata", "labels")
-    return all(labels.get(key) == value for key, value in OWNED.items())
 
 
 def _namespace_ref(key: NamespacedName) -> JsonObject:

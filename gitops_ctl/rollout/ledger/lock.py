@@ -89,6 +89,8 @@ def _describe_change(device: Device, claim: LockClaim) -> str:
         return "is being deleted"
     if device.retired:
         return "is retired"
+    if device.handoff and device.lock is None:
+        return "is being released"
     if device.generation != claim.device_generation:
         return f"has generation {device.generation}, but the plan has {claim.device_generation}"
     return ""

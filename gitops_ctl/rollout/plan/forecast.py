@@ -162,6 +162,8 @@ def _forecast_excluded(inputs: FreezeInput, selected: set[str]) -> Iterator[Devi
             continue
         if device.retired is not None:
             message = f"it was retired by rollout {device.retired.rollout_name}"
+        elif device.handoff:
+            message = "it was released by a handoff"
         elif get_str(inputs.rollout, "spec", "plan", "targets", "device"):
             message = "the plan names another device"
         elif matches_fleet(inputs.policy.policy, device.labels):

@@ -34,12 +34,15 @@ def target_cap(plan: PlanSpec, policy_cap: int) -> int:
 
 
 def select_devices(devices: Iterable[Device], *, plan: PlanSpec, namespace: str, policy_cap: int) -> Selection:
-    """Select the devices for `plan`, excluding retired ones and those in other namespaces."""
+    """Select the devices for `plan`, excluding retired and released ones and those in other namespaces."""
     selected = sorted(
         (
             device
             for device in devices
-            if device.namespace == namespace and device.retired is None and _is_selected(plan, device)
+            if device.namespace == namespace
+            and device.retired is None
+            and not device.handoff
+            and _is_selected(plan, device)
         ),
         key=lambda item: item.name,
     )

@@ -6,6 +6,7 @@ from typing import Final
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.fleet import names
+from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.identity import activation_child_name, canonical_identity
 from gitops_ctl.fleet.json_fields import get_str_map
 from gitops_ctl.fleet.network_gate import sample_hash
@@ -118,7 +119,7 @@ def _iter_groups(devices: Iterable[JsonObject], policy: FleetPolicy) -> Iterator
     for device in devices:
         labels = get_str_map(device, "metadata", "labels")
         retired = get_object(device, "status", "retired")
-        if matches_fleet(policy, labels) and not retired:
+        if matches_fleet(policy, labels) and not retired and not get_handoff_phase(device).is_released:
             yield _get_identity(device), get_risk_groups(policy, labels)
 
 

@@ -46,13 +46,13 @@ def _label_test(part: str) -> Callable[[Mapping[str, str]], bool]:
     raise bad_request(f"unable to parse requirement: {part}")
 
 
-_OF_PODS = ("spec.nodeName",)
-"""Fields by which Pods can be chosen besides; the server knows more."""
+_OF_KINDS = {("", "pods"): ("spec.nodeName",), ("", "secrets"): ("type",)}
+"""Further fields by which a kind can be selected; the server knows more."""
 
 
 def fields_match(text: str, *, collection: tuple[str, str] = ("", "")) -> Predicate:
-    """The predicate of a field selector: the two fields that every kind has, and the Node of a Pod."""
-    known = ("metadata.name", "metadata.namespace", *(_OF_PODS if collection == ("", "pods") else ()))
+    """The predicate of a field selector: the two fields that every kind has, and those of `_OF_KINDS`."""
+    known = ("metadata.name", "metadata.namespace", *_OF_KINDS.get(collection, ()))
     desired: list[tuple[str, str, str, bool]] = []
     for part in _requirements(text):
         result = _EQUAL.match(part)
@@ -60,11 +60,14 @@ def fields_match(text: str, *, collection: tuple[str, str] = ("", "")) -> Predic
             raise bad_request(f"invalid selector: '{part}'; can't understand '{part}'")
         if result["key"] not in known:
             raise bad_request(f"field label not supported: {result['key']}")
-        where, _, name = result["key"].partition(".")
+        where, _, name = result["key"].rpartition(".")
         desired.append((where, name, result["value"], result["word"] != "!="))
 
     def matches(obj: Mapping[str, Any]) -> bool:
-        return all((obj.get(where, {}).get(name, "") == value) is equal for where, name, value, equal in desired)
+        return all(
+            ((obj.get(where, {}) if where else obj).get(name, "") == value) is equal
+            for where, name, value, equal in desired
+        )
 
     return matches
 

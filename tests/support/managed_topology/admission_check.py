@@ -3,5 +3,6 @@
 from gitops_ctl.kube.client import KubeClient
 
 
-async def proven(_client: KubeClient, _namespace: str) -> None:
-    """The policies count as in force."""
+async def proven(_client: KubeClient, _namespace: str) -> str:
+    """The policies count as in force, and never change."""
+    return "first"

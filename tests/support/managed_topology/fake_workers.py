@@ -69,9 +69,18 @@ class FakeDeviceWorkers:
     async def _pod(self, account: str) -> Tree | None:
         """The ready Pod of a Deployment."""
         deployment: Any = await self._client.find(f"{self._deployments}/{account}")
-        if deployment is None:
+        if deployment is None or "deletionTimestamp" in deployment["metadata"]:
+            if not self._has_controllers:
+                await self._collect(account, deployment)
             return None
         return await (self._started(deployment) if self._has_controllers else self._made(account, deployment))
+
+    async def _collect(self, account: str, deployment: Any) -> None:
+        """Remove the Pod of a deleted Deployment, and in the next step the Deployment, as the garbage collector would."""
+        if await self._client.find(f"{self._pods}/{account}-x"):
+            await self._client.delete(f"{self._pods}/{account}-x")
+        elif deployment is not None:
+            await self._client.patch_merge(f"{self._deployments}/{account}", {"metadata": {"finalizers": None}})
 
     async def _started(self, deployment: Any) -> Tree | None:
         """The Pod that the controllers made of the present template, ready from now on."""

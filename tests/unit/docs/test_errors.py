@@ -36,6 +36,7 @@ OURS = {
     *("Unavailable", "Blocked", "Forbidden", "NotFound", "Conflict", "LeadershipLost", "CrdOutdated"),
     *("Fighting", "HiddenInGit", "SwitchInProgress", "KueueVersionUnsupported"),
     *("PhysicalIdentityInvalid", "FleetPolicyInvalid", "LedgerInvalid", "LedgerIdentityInvalid"),
+    *("RotationPending", "WorkerQuarantined", "HandoffRejected", "HandoffBlocked"),
     *("UrlRefused", "AuthenticationFailed", "HostKeyRefused", "CertificateRefused", "FetchTimeout", "FetchTooLarge"),
     *("FetchFailed", "RefNotFound", "CredentialsMissing", "RepositoryDamaged"),
     *("TokenRejected", "ForbiddenOrMissing", "RepositoryUnavailable", "RedirectRefused", "AnswerRefused"),

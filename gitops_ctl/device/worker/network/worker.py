@@ -18,6 +18,7 @@ from gitops_ctl.device.worker.network.device_tasks import CacheQueries, DeviceTa
 from gitops_ctl.device.worker.network.images import ImageChecker
 from gitops_ctl.device.worker.watches import KeyedTasks
 from gitops_ctl.fleet import names
+from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.upgrade import Upgrade, decode_upgrade
 from gitops_ctl.kube.resources import DEVICE, ROLLOUT, UPGRADE
 from gitops_ctl.kube.runtime.cache import CacheChange, CacheEntry
@@ -78,8 +79,8 @@ class NetworkWorker:
         return self._deps
 
     def find_context(self, key: NamespacedName) -> DeviceContext | None:
-        """Return the state of that CiscoDevice, or None if it does not exist."""
-        return self._get_context(key) if key in self._informers[DEVICE].cache else None
+        """Return the state of that CiscoDevice, or None if it does not exist or was released."""
+        return self._get_context(key) if _is_served(self._informers[DEVICE].cache.get(key)) else None
 
     async def run(self) -> None:
         """Run until `stop` is called."""
@@ -106,7 +107,7 @@ class NetworkWorker:
 
     async def _sync_tasks(self) -> None:
         """Start tasks for new objects, and cancel those of deleted ones."""
-        devices = set(self._informers[DEVICE].cache)
+        devices = {key for key, obj in self._informers[DEVICE].cache.items() if _is_served(obj)}
         for key in set(self._device_tasks.keys) - devices:
             await self._device_tasks.cancel(key)
             del self._devices[key]
@@ -187,7 +188,8 @@ class NetworkWorker:
         return tuple(map(decode_upgrade, own))
 
     def _on_device_change(self, change: CacheChange[JsonObject]) -> None:
-        if change.kind != "modified":
+        old, new = change.values
+        if _is_served(old) != _is_served(new):
             self._changed.set()
         if change.key in self._devices:
             self._devices[change.key].on_device_change()
@@ -211,6 +213,10 @@ class NetworkWorker:
                 tasks = self._devices.get(NamespacedName(change.key.namespace, name))
                 if tasks is not None:
                     tasks.on_rollout_change()
+
+
+def _is_served(device: JsonObject | None) -> bool:
+    return device is not None and not get_handoff_phase(device).is_released
 
 
 def _list_objects(informer: Informer[JsonObject]) -> list[JsonObject]:

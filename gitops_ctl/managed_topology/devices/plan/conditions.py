@@ -7,6 +7,7 @@ from typing import Final
 from gitops_ctl.core.conditions import Condition, Status, get_condition
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.fleet import names
+from gitops_ctl.fleet.handoff import HandoffPhase, get_handoff_phase
 from gitops_ctl.fleet.projection import Projection
 from gitops_ctl.managed_topology.devices.plan.identity import check_chassis
 from gitops_ctl.managed_topology.devices.plan.node import check_status_writer, is_bound, is_guarded, is_projected
@@ -43,6 +44,8 @@ class TopologyState:
     def get_guard_reason(self) -> tuple[DeviceReason, str]:
         """Return why the initialization taint must stay. The message is empty if it can be removed."""
         guarded = DeviceReason.INITIALIZATION_GUARD_ACTIVE
+        if get_handoff_phase(self.device) is HandoffPhase.PREPARING:
+            return DeviceReason.HANDOFF_IN_PROGRESS, "the device is being released, so its Node takes no new Pods"
         problem = self.identity or self.problem
         if problem is not None or self.node is None or self.projection is None or not self.is_identified:
             return guarded, problem.message if problem is not None else "the Node is not bound yet"

@@ -8,6 +8,7 @@ from typing import NamedTuple, Self
 
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.identity import canonical_identity, observed_identity
 from gitops_ctl.fleet.name_formats import is_subdomain
 from gitops_ctl.managed_topology.reasons import DeviceProblem, DeviceReason
@@ -21,6 +22,7 @@ class IdentityClaim(NamedTuple):
     Attributes:
         is_unbound: False once a Node is bound, so that a bound device keeps its identity.
         created: the object's creationTimestamp.
+        is_retired: it was retired or released, and claims nothing.
     """
 
     is_unbound: bool
@@ -48,7 +50,7 @@ class IdentityClaim(NamedTuple):
             uid=get_str(metadata, "uid"),
             identity=identity,
             node_name=get_node_name(device),
-            is_retired="retired" in status,
+            is_retired="retired" in status or get_handoff_phase(device).is_released,
         )
 
     def __str__(self) -> str:

@@ -12,6 +12,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_str
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import decode_device
+from gitops_ctl.fleet.handoff import NODE_MARKER
 from gitops_ctl.fleet.json_fields import get_time
 from gitops_ctl.fleet.policy.evaluate import FleetPolicy
 from gitops_ctl.fleet.projection import Projection, ProjectionProblem, projected_labels
@@ -196,6 +197,7 @@ def plan_node_patch(device: JsonObject, node: JsonObject, desired: DesiredNode) 
     labels, annotations = dict(_labels(node)), dict(_annotations(node))
     annotations |= build_binding(device, app=desired.app, network=desired.network)
     annotations[names.NODE_UID] = get_str(node, "metadata", "uid")
+    annotations.pop(NODE_MARKER, None)
     managed = str(_annotations(node).get(names.MANAGED_TAINTS, ""))
     taints = static_taints(device)
     annotations[names.MANAGED_TAINTS] = format_managed_taints(taints)

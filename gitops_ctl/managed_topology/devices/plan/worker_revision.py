@@ -178,12 +178,14 @@ class GnoiInputs:
         spec_problem: set if the device's spec cannot be used for gNOI.
         versions: resourceVersion of each Secret in the namespace, by name.
         proof: the network plane's revision.
+        quarantine: set if the account of a worker is in quarantine.
     """
 
     device: JsonObject
     spec_problem: str
     versions: Mapping[str, str]
     proof: RevisionProof
+    quarantine: str = ""
 
 
 def gnoi_condition(inputs: GnoiInputs) -> Condition:
@@ -196,6 +198,8 @@ def gnoi_condition(inputs: GnoiInputs) -> Condition:
 
 
 def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
+    if inputs.quarantine:
+        return DeviceReason.WORKER_QUARANTINED, inputs.quarantine
     if inputs.spec_problem:
         return DeviceReason.SPEC_INVALID, inputs.spec_problem
     if missing := sorted(_find_missing(_get_secrets(inputs.device), inputs.versions)):

@@ -1,0 +1,14 @@
+"""Register the document rules of managed topology."""
+
+from functools import cache
+
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.documents.rules.document_rules import register_check
+from gitops_ctl.fleet import names
+from gitops_ctl.managed_topology.validation import validate_handoff_request
+
+
+@cache
+def register() -> None:
+    """Register the rules, once per process."""
+    register_check(GroupKind(names.GROUP, names.DEVICE_KIND), validate_handoff_request)
