@@ -16,6 +16,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
@@ -35,13 +36,14 @@ class _VerifyGroup(DefaultGroup):
 
 @click.group(cls=_VerifyGroup)
 def verify() -> None:
-    """Verify the commits of a checkout, or the hashes of a rollout plan.
+    """Verify the commits of a checkout, the hashes of a rollout plan, or the links of a fleet.
 
     `verify [RANGE]` is short for `verify commits [RANGE]`.
     """
 
 
 verify.add_command(plan)
+verify.add_command(graph)
 
 
 @verify.command()

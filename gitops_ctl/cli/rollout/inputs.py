@@ -75,7 +75,7 @@ def load_from_files(files: InputFiles, *, near: Path, namespace: str) -> Preview
     policies = documents if files.policy is None else load_objects(files.policy, kind="ConfigMap")
     devices = tuple(_default_namespace(obj, namespace) for obj in devices)
     return PreviewInputs(
-        policy=_require_one_policy(policies, "pass --policy FILE"),
+        policy=require_one_policy(policies, "pass --policy FILE"),
         devices=devices,
         nodes=() if files.nodes is None else load_objects(files.nodes, kind="Node"),
         upgrades=() if files.leaves is None else load_objects(files.leaves, kind="IOSXESoftwareUpgrade"),
@@ -95,7 +95,7 @@ def load_from_documents(objects: Iterable[JsonObject], *, namespace: str) -> Pre
     """
     documents = tuple(objects)
     devices = tuple(_default_namespace(obj, namespace) for obj in _filter_kind(documents, DEVICE_KIND))
-    return PreviewInputs(_require_one_policy(documents, "commit the fleet policy"), devices, observed=False)
+    return PreviewInputs(require_one_policy(documents, "commit the fleet policy"), devices, observed=False)
 
 
 def _load_checkout(near: Path) -> Iterator[JsonObject]:
@@ -112,7 +112,8 @@ def _default_namespace(obj: JsonObject, namespace: str) -> JsonObject:
     return obj if get_str(meta, "namespace") else {**obj, "metadata": {**meta, "namespace": namespace}}
 
 
-def _require_one_policy(objects: Iterable[JsonObject], hint: str) -> JsonObject:
+def require_one_policy(objects: Iterable[JsonObject], hint: str) -> JsonObject:
+    """Return the only fleet policy among the objects, or raise Refused with `hint`."""
     policies = [obj for obj in objects if get_str(get_object(obj, "data"), POLICY_KEY)]
     if len(policies) == 1:
         return policies[0]
@@ -170,7 +171,7 @@ class ClusterReader:
                 raise NotFound(f"there is no ConfigMap {named}", hint=_POLICY_HINT)
             return obj
         selector = f"{COMPONENT}={COMPONENT_POLICY}"
-        return _require_one_policy(
+        return require_one_policy(
             (await self.client.list_all("/api/v1/configmaps", label_selector=selector)).items, _POLICY_HINT
         )
 

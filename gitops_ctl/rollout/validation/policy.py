@@ -13,6 +13,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.fleet import names
+from gitops_ctl.rollout.graph.declared import GRAPH_KEY, parse_graph
 
 CONFIG_MAP: Final = GroupKind("", "ConfigMap")
 
@@ -26,6 +27,7 @@ def validate_policy(document: Document) -> Iterator[ObjectDiagnostic]:
         yield ObjectDiagnostic(ErrorCode.LEDGER_INVALID, message, f"/data/{names.LEDGER_KEY}", hint)
     if not is_fleet_policy(document):
         return
+    yield from _check_graph(data)
     # Imports the Kubernetes client, so wait until there is a policy to check.
     from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record  # noqa: PLC0415
 
@@ -37,6 +39,14 @@ def validate_policy(document: Document) -> Iterator[ObjectDiagnostic]:
             return
         pointer = f"/data/{names.POLICY_KEY}" if names.POLICY_KEY in data else ""
         yield ObjectDiagnostic(error.code, f"{error.subject}: {error.message}", pointer)
+
+
+def _check_graph(data: JsonObject) -> Iterator[ObjectDiagnostic]:
+    try:
+        if GRAPH_KEY in data:
+            parse_graph(get_str(data, GRAPH_KEY))
+    except Refused as error:
+        yield ObjectDiagnostic(error.code, f"{error.subject}: {error.message}", f"/data/{GRAPH_KEY}", error.hint)
 
 
 def is_fleet_policy(document: Document) -> bool:
