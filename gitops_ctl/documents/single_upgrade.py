@@ -10,6 +10,7 @@ edit either form. Unknown fields stay too, for the rollout's schema to report.
 from collections.abc import Mapping
 from typing import Final
 
+from gitops_ctl.api.cisco.placeholders import UNSPECIFIED
 from gitops_ctl.api.names import OPS_GROUP
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
@@ -24,6 +25,7 @@ _PLAN_FIELDS: Final = (
 )
 _SOURCE_POINTERS: Final = (
     ("/spec/plan/targets/device", "/spec/deviceRef/name"),
+    ("/spec/plan/canaries/0/devices/0", "/spec/deviceRef/name"),
     ("/spec/plan/targets/deviceRef", "/spec/deviceRef"),
     ("/spec/plan/targets", "/spec/deviceRef"),
     ("/spec/plan/image/sources/0", "/spec/imageSource"),
@@ -49,6 +51,7 @@ def convert_upgrade(obj: JsonObject) -> JsonObject:
         **({"plan": rest.pop("plan")} if "plan" in rest else {}),
         "targets": _build_targets(get_object(spec, "deviceRef")),
         "image": _build_image(get_object(spec, "imageSource")),
+        "canaries": [{"name": UNSPECIFIED, "devices": [get_object(spec, "deviceRef").get("name", "")]}],
         "pauseAfterCanary": False,
     }
     return {**obj, "kind": "IOSXESoftwareRollout", "spec": {**rest, "plan": plan}}
@@ -62,7 +65,7 @@ def _build_targets(reference: Mapping[str, JsonValue]) -> JsonObject:
 def _build_image(source: Mapping[str, JsonValue]) -> JsonObject:
     location = {name: value for name, value in source.items() if name != "sha256"}
     digest = {"sha256": source["sha256"]} if "sha256" in source else {}
-    return {**digest, "sources": [{"name": "default", "priority": 0, **location}]}
+    return {**digest, "imageFamily": UNSPECIFIED, "sources": [{"name": "default", "priority": 0, **location}]}
 
 
 def to_source_pointer(pointer: str) -> str:

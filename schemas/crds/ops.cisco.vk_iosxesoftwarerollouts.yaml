@@ -163,12 +163,14 @@ spec:
                         pattern: ^[0-9a-f]{64}$
                         type: string
                       imageFamily:
+                        description: 'Must equal the label operations.cisco.vk/image-family of every target.
+
+
+                          With `targets.device`, the value `unspecified` accepts any family.'
                         maxLength: 63
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         type: string
-                        description: Must equal the label operations.cisco.vk/image-family of every target. Optional only
-                          with `targets.device`.
                       sources:
                         description: Download locations. Exactly one must have no device selector.
                         items:
@@ -277,6 +279,7 @@ spec:
                         x-kubernetes-list-type: map
                     required:
                     - sha256
+                    - imageFamily
                     - sources
                     type: object
                     x-kubernetes-validations:
@@ -341,6 +344,7 @@ spec:
                     - message: notBefore must not be later than notAfter
                       rule: '!has(self.notBefore) || !has(self.notAfter) || timestamp(self.notBefore) <= timestamp(self.notAfter)'
                   canaries:
+                    description: The devices to upgrade first, for each cohort.
                     items:
                       description: The devices of one cohort that are upgraded first.
                       properties:
@@ -371,8 +375,6 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
-                    description: The devices to upgrade first, for each cohort. Required, except that `targets.device` allows
-                      none.
                   pauseAfterCanary:
                     default: true
                     description: Pause when the canaries are healthy, until a user resumes the rollout.
@@ -561,12 +563,12 @@ spec:
                 - targets
                 - image
                 - targetVersion
+                - canaries
                 type: object
                 x-kubernetes-validations:
-                - message: give exactly one of canaries and targets.device
-                  rule: has(self.canaries) != has(self.targets.device)
-                - message: image.imageFamily is required
-                  rule: has(self.image.imageFamily) || has(self.targets.device)
+                - message: with targets.device, that device is the only canary, of the cohort unspecified
+                  rule: '!has(self.targets.device) || (self.canaries.size() == 1 && self.canaries[0].name == ''unspecified''
+                    && self.canaries[0].devices == [self.targets.device])'
               approval:
                 description: Approval to run exactly the published plan. Immutable once set.
                 properties:

@@ -24,6 +24,7 @@ from gitops_ctl.api.cisco.fields import (
     Window,
     build_empty_selector_cel,
 )
+from gitops_ctl.api.cisco.placeholders import UNSPECIFIED
 from gitops_ctl.api.fields import UNIQUE, DnsLabel, DnsName, KeyedList, Timestamp
 
 SoakSeconds = Annotated[int, Field(ge=0, le=604800)]
@@ -105,8 +106,11 @@ class Image(CiscoModel):
 
     sha256: Sha256
     """SHA-256 digest of the image file, in hex."""
-    image_family: Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.IMAGE_FAMILY)] | None = None
-    """Must equal the label operations.cisco.vk/image-family of every target. Optional only with `targets.device`."""
+    image_family: Annotated[str, Field(min_length=1, max_length=63, pattern=patterns.IMAGE_FAMILY)]
+    """Must equal the label operations.cisco.vk/image-family of every target.
+
+    With `targets.device`, the value `unspecified` accepts any family.
+    """
     sources: Annotated[tuple[ImageSource, ...], Field(min_length=1, max_length=16), KeyedList("name")]
     """Download locations. Exactly one must have no device selector."""
 
@@ -252,18 +256,19 @@ class Plan(CiscoModel):
     """Timeout for one device to activate, reboot, pass verification and commit."""
     maintenance_window: Window | None = None
     """Period in which a device's first change and every activation may start."""
-    canaries: Annotated[tuple[Canary, ...], Field(min_length=1, max_length=16), KeyedList("name")] | None = None
-    """The devices to upgrade first, for each cohort. Required, except that `targets.device` allows none."""
+    canaries: Annotated[tuple[Canary, ...], Field(min_length=1, max_length=16), KeyedList("name")]
+    """The devices to upgrade first, for each cohort."""
     pause_after_canary: bool = True
     """Pause when the canaries are healthy, until a user resumes the rollout."""
     budgets: Budgets = Budgets()
     workloads: Workloads = Workloads()
     health: HealthGates = HealthGates()
 
-    @rule("has(self.canaries) != has(self.targets.device)", message="give exactly one of canaries and targets.device")
-    def _has_canaries_or_one_device(self) -> bool:
-        return (self.canaries is None) != (self.targets.device is None)
-
-    @rule("has(self.image.imageFamily) || has(self.targets.device)", message="image.imageFamily is required")
-    def _has_family_or_one_device(self) -> bool:
-        return self.image.image_family is not None or self.targets.device is not None
+    @rule(
+        f"!has(self.targets.device) || (self.canaries.size() == 1 && self.canaries[0].name == '{UNSPECIFIED}' && "
+        "self.canaries[0].devices == [self.targets.device])",
+        message=f"with targets.device, that device is the only canary, of the cohort {UNSPECIFIED}",
+    )
+    def _is_own_canary_if_one_device(self) -> bool:
+        canaries = [(canary.name, canary.devices) for canary in self.canaries]
+        return self.targets.device is None or canaries == [(UNSPECIFIED, (self.targets.device,))]

@@ -6,6 +6,7 @@ The CRD validates all bounds. Defaults are applied here, so that a plan from a f
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.api.cisco.placeholders import UNSPECIFIED
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.fleet.policy.evaluate import Selector, parse_selector
 from gitops_ctl.fleet.policy.model import WorkloadDrain
@@ -114,15 +115,15 @@ def parse_plan(obj: JsonObject) -> PlanSpec:
         MalformedError: a selector is invalid.
     """
     targets, image, budgets = get_object(obj, "targets"), get_object(obj, "image"), get_object(obj, "budgets")
-    health = get_object(obj, "health")
+    health, device, family = get_object(obj, "health"), get_str(targets, "device"), get_str(image, "imageFamily")
     return PlanSpec(
         obj=obj,
         selector=parse_selector(get_object(targets, "selector"), "/targets/selector"),
         allow_all=get_bool(targets, "allowAll"),
-        device=get_str(targets, "device"),
+        device=device,
         max_targets=get_int(targets, "maxTargets", default=MAX_TARGETS),
         sha256=get_str(image, "sha256"),
-        image_family=get_str(image, "imageFamily"),
+        image_family="" if device and family == UNSPECIFIED else family,
         sources=tuple(_parse_source(item) for item in get_objects(image, "sources")),
         target_version=get_str(obj, "targetVersion"),
         strategy=get_str(obj, "strategy", default="Reload"),

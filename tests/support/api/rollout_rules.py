@@ -27,7 +27,10 @@ from tests.support.api.rollouts import (
 )
 
 _LABELS = {"matchLabels": {"topology.cisco.vk/managed": "true"}}
-_ONE_DEVICE: dict[str, Any] = {"targets": {"selector": {}, "device": "switch-1"}, "canaries": None}
+_ONE_DEVICE: dict[str, Any] = {
+    "targets": {"selector": {}, "device": "switch-1"},
+    "canaries": [{"name": "unspecified", "devices": ["switch-1"]}],
+}
 
 
 def _plan(name: str, good: dict[str, Any], bad: dict[str, Any], told: str, *, cel: bool = False) -> Case:
@@ -187,26 +190,13 @@ _PLAN_CASES = (
         cel=True,
     ),
     _plan("canaries", {}, {"canaries": []}, "at least 1 items"),
-    _plan("canaries are named", {}, {"canaries": None}, "exactly one of canaries and targets.device", cel=True),
-    _plan(
-        "one device has no canaries",
-        _ONE_DEVICE,
-        {"targets": _ONE_DEVICE["targets"]},
-        "exactly one of canaries",
-        cel=True,
-    ),
+    _plan("canaries are named", {}, {"canaries": None}, "spec.plan.canaries"),
+    _plan("one device is its canary", _ONE_DEVICE, {"targets": _ONE_DEVICE["targets"]}, "the only canary", cel=True),
     _plan(
         "one device has no selector",
         _ONE_DEVICE,
         _ONE_DEVICE | {"targets": {"selector": _LABELS, "device": "switch-1"}},
         "device needs an empty selector",
-        cel=True,
-    ),
-    _plan(
-        "only one device needs no family",
-        _ONE_DEVICE | {"image": an_image(imageFamily=None)},
-        {"image": an_image(imageFamily=None)},
-        "image.imageFamily is required",
         cel=True,
     ),
     _plan(

@@ -33,9 +33,14 @@ def test_the_conversion_that_old_verdicts_depend_on_does_not_change():
     document = read(f"{UPGRADE}  maxRetries: 3\n  strategy: PrepareOnly\n  control: {{revision: 1, pause: true}}\n")
     plan = {
         "targets": {"selector": {}, "device": "access-a1"},
-        "image": {"sha256": source["sha256"], "sources": [{"name": "default", "priority": 0, "url": source["url"]}]},
+        "image": {
+            "sha256": source["sha256"],
+            "imageFamily": "unspecified",
+            "sources": [{"name": "default", "priority": 0, "url": source["url"]}],
+        },
         "targetVersion": "17.18.03",
         "strategy": "PrepareOnly",
+        "canaries": [{"name": "unspecified", "devices": ["access-a1"]}],
         "pauseAfterCanary": False,
     }
     spec = {"plan": plan, "control": {"revision": 1, "pause": True}}
