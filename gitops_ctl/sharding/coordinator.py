@@ -7,13 +7,14 @@ all writes for good, as a single manager does.
 
 import asyncio
 from collections.abc import Callable
+from contextlib import suppress
 from contextvars import ContextVar
 from typing import Final
 
 import structlog
 
 from gitops_ctl.api.names import MANAGER_LEASE
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import Forbidden, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import RequestLimits
@@ -86,12 +87,18 @@ class ShardCoordinator:
             self._wake.set()
 
     async def run(self) -> None:
-        """Acquire the Leases and keep them. Return when one is lost."""
-        async with self._client, asyncio.TaskGroup() as group:
-            tasks = [group.create_task(job) for job in (self._keep(self._group), self._join(), self._coordinate())]
-            await self.lost.wait()
-            for task in tasks:
-                task.cancel()
+        """Acquire the Leases and keep them. Return when one is lost.
+
+        Raises:
+            Forbidden: the manager lacks the permissions for shards. It has not kept any other manager out.
+        """
+        async with self._client:
+            await self._require_access()
+            async with asyncio.TaskGroup() as group:
+                tasks = [group.create_task(job) for job in (self._keep(self._group), self._join(), self._coordinate())]
+                await self.lost.wait()
+                for task in tasks:
+                    task.cancel()
 
     async def release(self) -> None:
         """Release the Leases after the last write, once `run` has ended.
@@ -107,6 +114,17 @@ class ShardCoordinator:
         except (GitopsError, TimeoutError) as error:
             log.warning("shards not released", error=type(error).__name__)
         await asyncio.gather(self.fleet.release(), self._replica.release())
+
+    async def _require_access(self) -> None:
+        try:
+            with suppress(TransientError):  # retried later, like every other call
+                await self._balancer.observe()
+        except Forbidden as error:
+            raise Forbidden(
+                "a manager with --shards must be allowed to list the Leases",
+                subject=f"Namespace/{self._namespace}",
+                hint=f"set the chart value shards to {self.held.count}, which grants that",
+            ) from error
 
     def _build_elector(self, name: str) -> LeaderElector:
         return LeaderElector(

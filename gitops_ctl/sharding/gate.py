@@ -70,6 +70,9 @@ class ShardGate:
             self._started.pop(key, None)
             return await inner(key)
         source = self._kind.get_source(obj)
+        if self._started.get(key) not in (None, self._held.get_shard(source)):
+            await self._forget(key)  # it was deleted and created again with another source
+            return 0.0
         if not self._held.is_active(source):
             return None
         with self._held.track_reconcile(source):

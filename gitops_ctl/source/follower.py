@@ -37,7 +37,7 @@ from gitops_ctl.trust.chain import VerdictCache
 
 WORKERS: Final = 6
 REVIEW_S: Final = 300.0
-"""How often a followed source is checked for still being needed."""
+"""How often a followed source is checked for still being needed and for still being in the cache."""
 
 RETRY_S: Final = 60.0
 PATIENT_ATTEMPTS: Final = 3
@@ -153,6 +153,9 @@ class SourceFollower(ManagedController):
                 self._deps.revisions.notify(change.key)  # what was authorized by the old revision must be read again
 
     async def _reconcile(self, key: NamespacedName) -> float | None:
+        published = self._deps.revisions.get(key)
+        # The cache directory may be deleted at any time.
+        is_intact = published is None or await asyncio.to_thread(has_commits, published.store_path, published.commit)
         followed, record = self._followed.get(key), self._get_record(key)
         if followed is None:
             return None
@@ -160,7 +163,7 @@ class SourceFollower(ManagedController):
             self.drop(key)
             return None
         delay_s = REVIEW_S
-        if followed.published != record:
+        if followed.published != record or not is_intact:
             try:
                 await self._read(key, followed)
                 followed.published, followed.failures = record, 0

@@ -11,8 +11,9 @@ import aiohttp
 import pytest
 
 from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.kube.resources import GIT_SOURCE, TALOS_OPERATION
 from gitops_ctl.sharding.leases import FLEET_LEASE, format_shard_lease
-from tests.support.cluster.controllers import config_map, people  # noqa: F401
+from tests.support.cluster.controllers import ADMIN, config_map, people  # noqa: F401
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.shards import LEASES, ShardedSite, get_mark, get_received_s, run_sharded_site
 from tests.support.sync.harness import until
@@ -132,7 +133,13 @@ def check_objects(site: ShardedSite, releases: Releases, *, victim: str) -> int:
     assert live == releases.values
     assert Counter(name for kind, name in events if kind != "DELETED") == releases.applies
     assert Counter(name for kind, name in events if kind == "DELETED") == Counter(releases.removed)
-    assert count_requests(site, "delete") == Counter(releases.removed)
+    assert set(count_requests(site, "delete")) == releases.removed
+    aborted = Counter(
+        entry["objectRef"]["name"]
+        for entry in site.list_writes("configmaps")
+        if (get_mark(entry), entry["verb"]) == (victim, "delete") and entry["responseStatus"]["code"] >= 499
+    )
+    assert count_requests(site, "delete") - aborted <= Counter(releases.removed)
     recorded_s = {
         entry["objectRef"]["name"][:4]: get_received_s(entry)
         for entry in site.list_writes("inventories")
@@ -158,12 +165,17 @@ def get_uid(site: ShardedSite, name: str) -> str:
 
 
 USER_OF_SETTINGS = """\
-apiVersion: v1
-kind: PodTemplate
+apiVersion: batch/v1
+kind: CronJob
 metadata: {name: user}
-template:
-  spec:
-    containers: [{name: app, image: registry.example.net/app, envFrom: [{configMapRef: {name: settings}}]}]
+spec:
+  schedule: "@yearly"
+  jobTemplate:
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers: [{name: app, image: registry.example.net/app, envFrom: [{configMapRef: {name: settings}}]}]
 """
 
 
@@ -212,7 +224,7 @@ async def test_syncs_of_different_replicas_wait_for_and_protect_each_other(manag
 
 
 async def is_accepted(site: ShardedSite, source: str, commit: str) -> bool:
-    obj = await site.managed.admin.get(site.managed.tenant.source_path.replace("/network", f"/{source}"))
+    obj = await site.managed.admin.get(GIT_SOURCE.path(site.namespace, source))
     return obj.get("status", {}).get("accepted", {}).get("revision") == commit
 
 
@@ -231,6 +243,44 @@ async def deliver_webhook(site: ShardedSite, source: str, *, port: int) -> int:
         session.post(f"http://127.0.0.1:{port}/hooks/{site.namespace}/{source}", headers=headers) as response,
     ):
         return response.status
+
+
+TALOS_CLUSTER = """\
+apiVersion: ichor.maesh.dev/v1alpha1
+kind: TalosCluster
+metadata:
+  name: north{annotations}
+spec:
+  talosconfigSecretRef: {{name: north-talosconfig}}
+  kubeconfigSecretRef: {{name: north-kubeconfig}}
+  cni: {{kubeProxy: {mode}}}
+"""
+CONSENT = "\n  annotations: {ichor.maesh.dev/confirm-kube-proxy-switch: replaced}"
+
+
+async def test_the_fleet_leader_acts_on_a_consent_that_another_replica_accepted(managed: Managed) -> None:
+    async with run_sharded_site(managed, shards=2) as site:
+        await site.start("a")
+        await site.start("b")
+        await site.until_balanced("a", "b")
+        leader, path = site.get_holder(FLEET_LEASE), "site/talos/north.yaml"
+        source = next(name for name in site.pick_names([0, 1]) if site.get_source_holder(name) != leader)
+        commit = site.commit(source, {path: TALOS_CLUSTER.format(annotations="", mode="enabled")})
+        await site.add_source(source)
+        await site.put_sync(source, path="site/talos")
+        await until(lambda: site.get_status(source).get("lastAppliedRevision") == commit, what="it is applied")
+        site.commit(source, {path: TALOS_CLUSTER.format(annotations="", mode="replaced")})
+        consent = site.commit(source, {path: TALOS_CLUSTER.format(annotations=CONSENT, mode="replaced")}, by=ADMIN)
+        await site.poll(source)
+        await until(lambda: site.list_writes("talosoperations"), what="the migration starts", timeout_s=60)
+        (operation,) = (await managed.admin.list_all(TALOS_OPERATION.path(site.namespace))).items
+        assert consent in str(operation["spec"])
+        fleet_requests = [
+            entry
+            for entry in managed.entries()
+            if entry.get("objectRef", {}).get("resource") in ("talosoperations", "proposals")
+        ]
+        assert set(map(get_mark, fleet_requests)) == {leader}
 
 
 def list_marks(site: ShardedSite) -> list[str]:

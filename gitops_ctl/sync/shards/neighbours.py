@@ -102,13 +102,11 @@ class NeighbourView(ShardView):
 
     def is_needed(self, source: NamespacedName) -> bool:
         """Return True if a Sync of this replica will probably ask for a source again."""
-        for key, sync_state in self._deps.states.items():
-            needs, sync = self._needs.get(key), self._deps.syncs.get(key)
-            if needs is not None and sync_state.depends_on_others and source in needs.sources:
-                return True
-            if sync is not None and _find_parent(sync) == source:
-                return True
-        return False
+        states = self._deps.states
+        return any(
+            source in needs.sources and key in states and (needs.is_waiting or states[key].depends_on_others)
+            for key, needs in self._needs.items()
+        ) or any(_get_key(sync) in states and _find_parent(sync) == source for sync in self._deps.index.list_syncs())
 
     def on_source_read(self, source: NamespacedName) -> None:
         """Reconcile the Syncs that were waiting for only this source."""

@@ -95,13 +95,15 @@ class ShardedSite:
 
         await until(is_balanced, what=f"{marks} share the shards", timeout_s=self.timeout_s)
 
-    def commit(self, source: str, files: Mapping[str, str] | None = None, *, delete: Sequence[str] = ()) -> str:
+    def commit(
+        self, source: str, files: Mapping[str, str] | None = None, *, delete: Sequence[str] = (), by: str = PLATFORM
+    ) -> str:
         """Commit to a source's own repository, which starts as a copy of the tenant's."""
         tenant = self.managed.tenant
         if source not in self.repos:
             self.repos[source] = RepoBuilder(shutil.copytree(tenant.repo.path, self.managed.directory / source))
-        author = f"{PLATFORM} <{PLATFORM}@example.net>"
-        return self.repos[source].commit(files, delete=delete, author=author, signer=tenant.keys[PLATFORM])
+        author = f"{by} <{by}@example.net>"
+        return self.repos[source].commit(files, delete=delete, author=author, signer=tenant.keys[by])
 
     async def add_source(self, name: str, **spec: Any) -> None:
         admin = self.managed.admin
