@@ -1,6 +1,6 @@
 """Run the benchmarks, print a table and write JSON.
 
-Usage: `python -m tools.bench [--quick] [--rounds N] [--only NAME]... [--json FILE]`
+Usage: `python -m tools.bench [--quick] [--rounds N] [--scaling | --only NAME...] [--json FILE]`
 
 Each figure and its reference are measured in rounds of alternating order. A missed target is shown but does not fail
 the run, because it also depends on the machine.
@@ -17,6 +17,7 @@ import time
 import traceback
 from collections.abc import Awaitable, Callable, Sequence
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 
 from gitops_ctl.local.programs.binaries import find_binaries
@@ -30,13 +31,16 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, table
+from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
 from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
+from tools.bench.scaling import USUAL_SIZES, measure_growth
 from tools.bench.topology import topology
 from tools.bench.verification import measure_verification
+from tools.bench.write_cost import measure_write_cost
 
 DEFAULT_JSON = Path("bench.json")
 
@@ -138,6 +142,26 @@ async def controller_report(report: Report, sizes: Sizes, directory: Path) -> No
         await measure_controller_report(report, made, sites=sizes.of(5000), rounds=sizes.rounds)
 
 
+async def many_syncs(report: Report, sizes: Sizes, directory: Path) -> None:
+    async with start_environment(directory) as made:
+        await measure_many_syncs(made, report, count=sizes.of(100), rounds=sizes.rounds)
+
+
+async def empty_manager(report: Report, sizes: Sizes, directory: Path) -> None:
+    async with start_environment(directory) as made:
+        await measure_empty_manager(made, report, rounds=sizes.rounds)
+
+
+async def write_cost(report: Report, sizes: Sizes, directory: Path) -> None:
+    async with start_environment(directory) as made:
+        await measure_write_cost(made, report, count=sizes.of(2000), rounds=sizes.rounds)
+
+
+async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> None:
+    await measure_growth(report, directory, what=what, size=sizes.of(USUAL_SIZES[what]))
+
+
+SCALING = {f"scaling-{what.lower()}": partial(scaling, what) for what in USUAL_SIZES}
 BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "cold-configmaps": cold_maps,
     "cold-applications": cold_apps,
@@ -153,6 +177,10 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "netconf-apply": netconf_apply,
     "config-worker": config_worker,
     "controller-report": controller_report,
+    "many-syncs": many_syncs,
+    "empty-manager": empty_manager,
+    "write-cost": write_cost,
+    **SCALING,
 }
 
 
@@ -160,7 +188,9 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tools.bench", description="Side-by-side measurements.")
     parser.add_argument("--quick", action="store_true", help="one round of a tenth of the size: whether it works")
     parser.add_argument("--rounds", type=int, help="instead of 3, or of 1 with --quick")
-    parser.add_argument("--only", action="append", choices=sorted(BENCHMARKS), help="may be repeated; default: all")
+    chosen = parser.add_mutually_exclusive_group()
+    chosen.add_argument("--scaling", action="store_true", help="only the comparison of usual and tenfold sizes")
+    chosen.add_argument("--only", action="append", choices=sorted(BENCHMARKS), help="may be repeated; default: all")
     parser.add_argument("--json", type=Path, default=DEFAULT_JSON, help="where the figures go (default: bench.json)")
     return parser.parse_args(arguments)
 
@@ -168,7 +198,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
 async def run(options: argparse.Namespace) -> Report:
     """Run the selected benchmarks in turn, each in a temporary directory."""
     report, sizes = Report(), Sizes(quick=options.quick, rounds=options.rounds)
-    for name in options.only or BENCHMARKS:
+    for name in options.only or (SCALING if options.scaling else BENCHMARKS):
         print(f"{name} ...", file=sys.stderr)
         began = time.monotonic()
         with tempfile.TemporaryDirectory(prefix="gitops-ctl-bench-") as directory:

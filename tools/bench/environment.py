@@ -188,11 +188,11 @@ class BenchEnvironment:
                 tree["spec"] = {**tree["spec"], "forge": _FORGE}
             await force_apply(self.client, mapper, obj=tree, manager="bench")
 
-    async def create_sync(self, **spec: Any) -> None:
+    async def create_sync(self, name: str = SYNC, **spec: Any) -> None:
         body: dict[str, Any] = {
             "apiVersion": API_VERSION,
             "kind": "Sync",
-            "metadata": {"name": SYNC, "namespace": NAMESPACE},
+            "metadata": {"name": name, "namespace": NAMESPACE},
             "spec": {
                 "sourceRef": {"name": SOURCE},
                 "serviceAccountName": ACCOUNT,
@@ -201,7 +201,7 @@ class BenchEnvironment:
                 **spec,
             },
         }
-        await self.client.apply(self._path("syncs", SYNC), body, manager="bench", force=True)
+        await self.client.apply(self._path("syncs", name), body, manager="bench", force=True)
 
     async def request_reconcile(self, timestamp: str) -> None:
         """Request a reconcile, as `gitops-ctl reconcile` does."""

@@ -23,7 +23,7 @@ from gitops_ctl.local.ports import pick_ports
 from gitops_ctl.local.processes import ProcessGroup, ProcessSpec, read_log_tail
 from tools.bench.devices import FRESHNESS_S, Site, collection
 from tools.bench.figures import Figure, Report, Target
-from tools.bench.process import cpu_s, descriptors, rss_mib, threads
+from tools.bench.process import Usage, cpu_s, descriptors, measure_usage, rss_mib, threads
 
 Tree = dict[str, Any]
 OPTIONS = ("--managed-topology", "--worker-image=gitops-ctl:bench")
@@ -83,6 +83,8 @@ class MemoryEnvironment:
         self._server, self._manager = ProcessGroup(), ProcessGroup()
         self._asked = self._metrics = ""
         self.url = ""
+        self.baseline = Usage(0.0, 0.0)
+        """The usage of the manager that adopted the first device of each namespace."""
 
     async def start(self) -> None:
         """Create the fleet and let a manager adopt it, then stop that manager."""
@@ -99,6 +101,7 @@ class MemoryEnvironment:
         (self.directory / "kubeconfig").write_text(json.dumps(_kubeconfig(self.url)))
         await self.start_manager()
         await self._until_ready(self.site.namespaces)
+        self.baseline = measure_usage(self.manager_pid)
         await self.stop_manager()
         await self.ask("POST", "/multiply")
         await self._until_ready(self.site.count)

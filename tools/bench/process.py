@@ -25,6 +25,22 @@ def rss_mib(pid: int, *, peak: bool = False) -> float:
     raise LookupError(f"{name} of process {pid}")
 
 
+@dataclass(frozen=True)
+class Usage:
+    """The CPU time and the peak memory of a process, or their growth."""
+
+    cpu_s: float
+    peak_mib: float
+
+    def __sub__(self, before: "Usage") -> "Usage":
+        return Usage(self.cpu_s - before.cpu_s, self.peak_mib - before.peak_mib)
+
+
+def measure_usage(pid: int) -> Usage:
+    """Return the usage of a process since it started."""
+    return Usage(cpu_s(pid), rss_mib(pid, peak=True))
+
+
 def threads(pid: int) -> int:
     return len(list(Path(f"/proc/{pid}/task").iterdir()))
 

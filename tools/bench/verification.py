@@ -27,7 +27,7 @@ FLAT = 1.1
 def verify(path: Path, root: str, digest: str, tip: str) -> dict[str, float | str]:
     """Verify root..tip in batches of 1,000, as the controller does; the time excludes interpreter startup."""
     began, used = time.monotonic(), time.process_time()
-    now = datetime.now(UTC)
+    now, before = datetime.now(UTC), rss_mib(os.getpid(), peak=True)
     cache, accepted, passes = VerdictCache(), None, 0
     seen = FirstSeen().observed(tip, at=now)
     judged = 0
@@ -44,13 +44,15 @@ def verify(path: Path, root: str, digest: str, tip: str) -> dict[str, float | st
     return {
         "seconds": time.monotonic() - began,
         "cpu_s": time.process_time() - used,
+        "before_mib": before,
         "peak_mib": peak,
         "judged": judged,
         "passes": passes,
     }
 
 
-def _measure(made: History) -> dict[str, float]:
+def run_verification(made: History) -> dict[str, float]:
+    """Run `verify` in a new process."""
     argv = (sys.executable, "-m", "tools.bench.verification", str(made.path), made.root, made.policy_digest, made.tip)
     done = subprocess.run(argv, check=True, capture_output=True, text=True)
     result: dict[str, float] = json.loads(done.stdout)
@@ -92,13 +94,13 @@ def measure_verification(report: Report, *, commits: int, rounds: int) -> None:
     for number in range(rounds):
         if number % 2:
             git.append(1 / _git(large, sample))
-        one = _measure(large)
+        one = run_verification(large)
         if not number % 2:
             git.append(1 / _git(large, sample))
         ours.append(one["judged"] / one["seconds"])
         per_core.append(one["judged"] / one["cpu_s"])
         peaks["large"].append(one["peak_mib"])
-        peaks["small"].append(_measure(small)["peak_mib"])
+        peaks["small"].append(run_verification(small)["peak_mib"])
     against = f"git log --format=%G?, {sample} commits of it"
     report.add(
         Figure(
