@@ -3,8 +3,8 @@
 There are three sources: a user's kubeconfig, the pod's ServiceAccount, and the kubeconfig of a remote cluster. The last
 comes from a Secret, so it may neither run a program nor refer to a local file.
 
-The official client library parses the credentials. It takes half a second to import, so it is imported only here and
-only on demand.
+The official client library handles auth providers and passwords. It takes half a second to import and holds 18 MiB, so
+tokens and certificates do without it.
 """
 
 import asyncio
@@ -47,7 +47,7 @@ TOKEN_PERIOD_S: Final = 60.0
 
 _CLIENT: Final = "kubernetes.aio.client"
 _KUBECONFIG: Final = "kubernetes.aio.config.kube_config"
-_POD: Final = "kubernetes.aio.config.incluster_config"
+_POD_FILES: Final = Path("/var/run/secrets/kubernetes.io/serviceaccount")
 
 _EXEC_EXTENSION: Final = "client.authentication.k8s.io/exec"
 
@@ -121,7 +121,7 @@ async def load_cluster(
                 "KUBECONFIG=` line"
             )
             raise _unreachable_error(f"no kubeconfig at {names}", hint=hint)
-        return await _load_in_cluster(clock or SystemClock())
+        return _load_in_cluster(clock or SystemClock())
     try:
         return await _load_user_config(
             load_context_from_files(paths, context=context), allow_exec=allow_exec, clock=clock or SystemClock()
@@ -244,39 +244,52 @@ def _seconds_until(timestamp: str, now: datetime) -> float:
 
 
 async def _build(context_config: KubeContext, *, environment: Mapping[str, str]) -> ClusterConfig:
-    """Build the settings with the client library. `environment` supplies the proxy variables."""
+    """Build the settings of a context. `environment` supplies the proxy variables."""
     proxy = resolve_proxy(context_config.cluster, environment=environment)
-    library = await _import_in_thread(_KUBECONFIG)
     cluster, user = dict(context_config.cluster), dict(context_config.user)
     with ExitStack() as files:
-        # The library would write keys to disk, leave them there until the process exits, and cache them.
+        # The ssl module reads keys only from files, and these must not be on disk.
         for section in (cluster, user):
             for name in DATA_FIELDS:
                 if data := section.pop(f"{name}-data", None):
                     section[name] = files.enter_context(memory_file(base64.b64decode(data, validate=False)))
-        sections = {"cluster": cluster, "user": user, "context": {"cluster": "chosen", "user": "chosen"}}
-        kubeconfig = {
-            f"{entry_type}s": [{"name": "chosen", entry_type: section}] for entry_type, section in sections.items()
-        }
-        loaded = (await _import_in_thread(_CLIENT)).Configuration()
-        async with asyncio.timeout(EXEC_LIMIT_S):
-            await library.KubeConfigLoader(kubeconfig, active_context="chosen").load_and_set(loaded)
-        return replace(_convert_config(loaded), proxy=proxy)
+        if user.keys() & {"auth-provider", "username"}:
+            authorization = await _ask_library(cluster, user)
+        else:
+            authorization = f"Bearer {user['token']}".strip() if "token" in user else ""
+        return replace(_build_tls_config(cluster, user), credentials=ClusterCredentials(authorization), proxy=proxy)
 
 
-def _convert_config(loaded: Any) -> ClusterConfig:
-    host = str(loaded.host).rstrip("/")
-    context = None
-    if host.startswith("https://"):
-        context = ssl.create_default_context(cafile=loaded.ssl_ca_cert or None)
-        # Cluster CAs often lack the extensions that the strict mode of newer Python versions requires.
-        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
-        context.minimum_version = ssl.TLSVersion.TLSv1_2
-        if loaded.cert_file:
-            context.load_cert_chain(loaded.cert_file, loaded.key_file, password=_reject_encrypted_key)
-    ca_digest = hashlib.sha256(Path(loaded.ssl_ca_cert).read_bytes().strip()).hexdigest() if loaded.ssl_ca_cert else ""
-    credentials = ClusterCredentials(_get_authorization(loaded))
-    return ClusterConfig(host, context, credentials, loaded.tls_server_name or None, ca_digest=ca_digest)
+async def _ask_library(cluster: Section, user: Section) -> str:
+    """Return the `Authorization` header of a user with an auth provider or a password."""
+    library = await _import_in_thread(_KUBECONFIG)
+    sections = {"cluster": cluster, "user": user, "context": {"cluster": "chosen", "user": "chosen"}}
+    kubeconfig = {
+        f"{entry_type}s": [{"name": "chosen", entry_type: section}] for entry_type, section in sections.items()
+    }
+    loaded = (await _import_in_thread(_CLIENT)).Configuration()
+    async with asyncio.timeout(EXEC_LIMIT_S):
+        await library.KubeConfigLoader(kubeconfig, active_context="chosen").load_and_set(loaded)
+    return str(loaded.api_key.get("BearerToken", "")).strip()
+
+
+def _build_tls_config(cluster: Section, user: Section) -> ClusterConfig:
+    """Return the settings without credentials. Certificates and keys are given as files."""
+    host, server_name = str(cluster["server"]).rstrip("/"), cluster.get("tls-server-name")
+    if not host.startswith("https://"):
+        return ClusterConfig(host, server_name=server_name)
+    ca, certificate, key = cluster.get("certificate-authority"), user.get("client-certificate"), user.get("client-key")
+    for path in filter(None, (ca, certificate, key)):
+        if not os.path.isfile(path):
+            raise FileNotFoundError(f"{path} does not exist")
+    context = ssl.create_default_context(cafile=ca)
+    # Cluster CAs often lack the extensions that the strict mode of newer Python versions requires.
+    context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    context.minimum_version = ssl.TLSVersion.TLSv1_2
+    if certificate:
+        context.load_cert_chain(certificate, key, password=_reject_encrypted_key)
+    ca_digest = hashlib.sha256(Path(ca).read_bytes().strip()).hexdigest() if ca else ""
+    return ClusterConfig(host, context, server_name=server_name, ca_digest=ca_digest)
 
 
 def _reject_encrypted_key() -> str:
@@ -284,29 +297,16 @@ def _reject_encrypted_key() -> str:
     raise kubeconfig_error("the client key is encrypted", hint="use a key without a passphrase")
 
 
-def _get_authorization(loaded: Any) -> str:
-    return str(loaded.api_key.get("BearerToken", "")).strip()
-
-
-async def _load_in_cluster(clock: Clock) -> ClusterConfig:
-    client, library = await _import_in_thread(_CLIENT), await _import_in_thread(_POD)
-
-    def load() -> Any:
-        loaded = client.Configuration()
-        try:
-            library.load_incluster_config(loaded)
-        except Exception as error:
-            raise _translate_error(error, source="the pod's ServiceAccount files") from error
-        return loaded
-
-    async def read() -> str:
-        return _get_authorization(load())
-
-    config = _convert_config(load())
-    credentials = ClusterCredentials(
-        config.credentials.authorization, read=read, period_s=TOKEN_PERIOD_S, due_s=clock.boot_s() + TOKEN_PERIOD_S
-    )
-    return replace(config, credentials=credentials)
+def _load_in_cluster(clock: Clock) -> ClusterConfig:
+    host, port = (os.environ.get(f"KUBERNETES_SERVICE_{name}", "") for name in ("HOST", "PORT"))
+    if not port:
+        raise kubeconfig_error("KUBERNETES_SERVICE_HOST is set, but KUBERNETES_SERVICE_PORT is not")
+    server = f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
+    try:
+        config = _build_tls_config({"server": server, "certificate-authority": str(_POD_FILES / "ca.crt")}, {})
+        return replace(config, credentials=_load_token_file(_POD_FILES / "token", clock))
+    except (OSError, ValueError) as error:
+        raise _translate_error(error, source="the pod's ServiceAccount files") from error
 
 
 def _translate_error(error: Exception, *, source: str) -> Exception:

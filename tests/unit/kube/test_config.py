@@ -222,17 +222,15 @@ async def test_in_a_pod_the_token_is_read_again_by_the_boot_clock(
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.setenv("KUBERNETES_SERVICE_HOST", "2001:db8::1")
     monkeypatch.setenv("KUBERNETES_SERVICE_PORT", "443")
-    files = "kubernetes.aio.config.incluster_config"
-    monkeypatch.setattr(f"{files}.SERVICE_TOKEN_FILENAME", str(tmp_path / "token"))
-    monkeypatch.setattr(f"{files}.SERVICE_CERT_FILENAME", str(tmp_path / "ca.crt"))
+    monkeypatch.setattr("gitops_ctl.kube.config._POD_FILES", tmp_path)
     clock = JumpingClock()
     config = await load_cluster(None, allow_exec=False, clock=clock)
     assert config.host == "https://[2001:db8::1]:443"
-    assert config.credentials.authorization.split() == ["bearer", "first"]
+    assert config.credentials.authorization.split() == ["Bearer", "first"]
     assert config.credentials.due_s == clock.now_s + 60
     (tmp_path / "token").write_text("second")
     await config.credentials.renew(now_s=clock.now_s, used=config.credentials.authorization)
-    assert config.credentials.authorization.split() == ["bearer", "second"]
+    assert config.credentials.authorization.split() == ["Bearer", "second"]
 
 
 def test_the_client_library_is_not_imported_before_it_is_needed() -> None:
