@@ -187,6 +187,7 @@ class _Builder:
             draw=self.client.draw,
             render=self.rendering,
             forget_render=self.rendering.forget,
+            list_changes=self.reader.list_changes,
             namespace=self.namespace,
             timing=self.timing,
         )

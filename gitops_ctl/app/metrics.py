@@ -12,7 +12,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.git.remote.push import PushRequest, PushResult
 from gitops_ctl.git.remote.transport import FetchRequest, FetchResult, RemoteTip
 from gitops_ctl.proposal.branch import ProposalGit
-from gitops_ctl.sync.dependencies import SyncLister
+from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.telemetry.metrics import Metrics
 
 if TYPE_CHECKING:

@@ -11,7 +11,7 @@ from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.clones.cache import CloneCache
 from gitops_ctl.git.store import ObjectStore
-from gitops_ctl.git.tree import find_entry
+from gitops_ctl.git.tree import diff_trees, find_entry
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
 
@@ -42,6 +42,11 @@ class RevisionReader:
         """Yield the object store of a revision, for use in one thread."""
         with self._clones.lease_path(revision.store_path) as clone, clone.open() as store:
             yield store
+
+    def list_changes(self, revision: AcceptedRevision, earlier_tree: str) -> list[str]:
+        """Return the files in which a revision differs from an earlier tree of its source. Thread-safe."""
+        with self.open_store(revision) as store:
+            return [change.path for change in diff_trees(store, earlier_tree, revision.tree)]
 
     def is_withdrawn(self, revision: AcceptedRevision, taken: RecordedApproval) -> bool:
         """Return True if the newest policy revokes a signer of an older commit. Thread-safe."""

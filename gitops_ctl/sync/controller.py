@@ -13,7 +13,7 @@ from typing import Self
 from gitops_ctl.api.predicates import reconcile_triggers, strip_managed_fields
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName, ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import INVENTORY, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
@@ -21,9 +21,11 @@ from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.kube.runtime.events import Emit, discard_event
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming
-from gitops_ctl.sync.dependencies import SyncDependencies, SyncLister
+from gitops_ctl.sync.dependencies import SyncDependencies
+from gitops_ctl.sync.desired.changes import ChangeLister
 from gitops_ctl.sync.desired.index import DesiredStateIndex, DocumentLoader
 from gitops_ctl.sync.desired.rendered import RenderLoader, refuse_render
+from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
 from gitops_ctl.sync.reconciler import SyncReconciler
@@ -40,6 +42,7 @@ class SyncOptions:
         require_leader: raises LeadershipLost if the manager may not write.
         draw: returns a number in [0, 1), for jitter.
         render, forget_render: render a Sync that has `spec.render`, and drop the output of a deleted one.
+        list_changes: lets a Sync keep its desired state across commits that do not touch its path.
     """
 
     workers: int = 4
@@ -51,6 +54,7 @@ class SyncOptions:
     draw: Callable[[], float] = random.SystemRandom().random
     render: RenderLoader = refuse_render
     forget_render: Callable[[NamespacedName], None] = lambda _key: None
+    list_changes: ChangeLister | None = None
 
 
 class SyncController(ManagedController):
@@ -111,10 +115,11 @@ class SyncController(ManagedController):
             revisions=self._revisions,
             load=self._load,
             cluster_uid=cluster_uid,
-            syncs=self.syncs.list_all,
+            syncs=self.syncs,
             recorded=lambda sync: self.deps.shards.load_recorded(self._client, sync, owner=index.get_owner(sync)),
             are_in_one_cluster=self.clusters.are_same,
             render=self._options.render,
+            list_changes=self._options.list_changes,
         )
         self._deps = SyncDependencies(
             client=self._client,
@@ -183,10 +188,8 @@ class SyncController(ManagedController):
             self._enqueue_dependents(change.key)
 
     def _enqueue_dependents(self, key: NamespacedName) -> None:
-        for other in list(self._informer.cache):
-            obj = self._informer.cache.get(other) or {}
-            if other.namespace == key.namespace and key.name in get_list(obj, "spec", "dependsOn"):
-                self.enqueue(other)
+        for other in self.syncs.list_dependents(key):
+            self.enqueue(other)
 
 
 def _get_readiness(obj: JsonObject) -> tuple[object, ...]:

@@ -1,71 +1,25 @@
 """The dependencies and state that all Sync reconciles share, and the handlers that enqueue Syncs."""
 
 import math
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
-from gitops_ctl.api.gitops.kinds import Sync, parse_sync
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName, ObjectId, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.runtime.cache import Cache
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.kube.runtime.expectations import has_reached
 from gitops_ctl.kube.runtime.status import build_status_patch
 from gitops_ctl.sync.desired.index import DesiredStateIndex
 from gitops_ctl.sync.desired.order import CONTAINER_KINDS
+from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.model import OwnerId
 from gitops_ctl.sync.shards.view import ShardView
 from gitops_ctl.sync.state import SyncState
-
-
-class SyncLister:
-    """Reads Syncs from an informer cache, parsing each resource version once."""
-
-    def __init__(self, cache: Cache[JsonObject]) -> None:
-        self._cache = cache
-        self._parsed: dict[NamespacedName, tuple[str, Sync]] = {}
-
-    def get_raw(self, key: NamespacedName) -> JsonObject | None:
-        return self._cache.get(key)
-
-    def get(self, key: NamespacedName) -> Sync | None:
-        """Return the parsed Sync, or None if it does not exist.
-
-        Raises:
-            Refused: the Sync is invalid.
-        """
-        entry = self._cache.get_entry(key)
-        if entry is None:
-            self._parsed.pop(key, None)
-            return None
-        known = self._parsed.get(key)
-        if known is None or known[0] != entry.version:
-            known = self._parsed[key] = (entry.version, parse_sync(entry.value))
-        return known[1]
-
-    def list_all(self) -> Iterable[Sync]:
-        """Yield every valid Sync."""
-        for key in list(self._cache):
-            try:
-                sync = self.get(key)
-            except GitopsError:
-                continue
-            if sync is not None:
-                yield sync
-
-    def list_by_source(self, source: NamespacedName) -> list[NamespacedName]:
-        """Return the keys of the Syncs that use a GitSource."""
-        return [
-            NamespacedName(sync.metadata.namespace, sync.metadata.name)
-            for sync in self.list_all()
-            if (sync.metadata.namespace, sync.spec.source_ref.name) == (source.namespace, source.name)
-        ]
 
 
 @dataclass(frozen=True, slots=True)

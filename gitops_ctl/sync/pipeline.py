@@ -455,6 +455,7 @@ def _build_outcome(
         ),
         requested=get_reconcile_request(context.request.obj) if context.request.forced else "",
         awaits_deletion=context.request.sync.spec.wait,
+        is_unchanged=not applying.applied and prune_result.report is None,
     )
     return prune_result.add_to(outcome)
 

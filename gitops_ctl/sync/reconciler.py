@@ -280,20 +280,15 @@ class SyncReconciler:
             if stored is not None:
                 version, until_s = get_resource_version(stored), deps.clock.boot_s() + WRITE_OVERLAY_S
                 deps.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s)
-                self._emit_ready_event(obj, previous, status, revision=deps.index.get_revision(sync))
+                if _is_noteworthy(outcome, previous, status):
+                    self._emit_ready_event(obj, status, revision=deps.index.get_revision(sync))
             elif written is None:
                 version = get_resource_version(obj)
                 deps.statuses[key] = WrittenStatus(sync.metadata.uid, version, status, until_s=deps.clock.boot_s())
 
-    def _emit_ready_event(
-        self, obj: JsonObject, previous: JsonObject, status: JsonObject, *, revision: AcceptedRevision | None
-    ) -> None:
-        """Emit an Event if the Ready reason or the applied revision changed, naming the commit's signer."""
-        before, after = get_condition(previous, "Ready") or {}, get_condition(status, "Ready") or {}
-        same = get_str(before, "reason") == get_str(after, "reason")
-        moved = get_str(previous, "lastAppliedRevision") != get_str(status, "lastAppliedRevision")
-        if same and not moved:
-            return
+    def _emit_ready_event(self, obj: JsonObject, status: JsonObject, *, revision: AcceptedRevision | None) -> None:
+        """Emit the Ready condition as an Event, naming the commit's signer."""
+        after = get_condition(status, "Ready") or {}
         kind: EventKind = "Warning" if get_str(after, "status") == "False" else "Normal"
         about = get_str(status, "lastAttemptedRevision")
         signer = revision.signer if revision is not None and revision.commit == about else ""
@@ -304,6 +299,13 @@ class SyncReconciler:
             get_str(after, "reason"),
             f"{truncate(get_str(after, 'message'), limit=NOTE_LIMIT - len(by))}{by}",
         )
+
+
+def _is_noteworthy(outcome: SyncOutcome, previous: JsonObject, status: JsonObject) -> bool:
+    """Return True if the Ready reason changed, or if a new revision changed an object."""
+    before, after = (get_str(get_condition(item, "Ready") or {}, "reason") for item in (previous, status))
+    is_new = get_str(previous, "lastAppliedRevision") != get_str(status, "lastAppliedRevision")
+    return before != after or (is_new and not outcome.is_unchanged)
 
 
 def _get_path(obj: JsonObject) -> str:

@@ -76,6 +76,7 @@ class SyncOutcome:
         checked: health checking is enabled.
         watch_errors: the kinds that cannot be watched.
         window: why `spec.windows` forbids changes now, if it does. `outside_window` applies wait for that reason.
+        is_unchanged: no object was applied or deleted.
     """
 
     revision: str = ""
@@ -109,6 +110,7 @@ class SyncOutcome:
     requested: str = ""
     window: str = ""
     outside_window: int = 0
+    is_unchanged: bool = False
 
 
 def build_status(

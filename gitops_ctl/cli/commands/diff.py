@@ -44,6 +44,7 @@ from gitops_ctl.sync.explain.model import (
     with_declared_spec,
 )
 from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryStore, load_recorded_ids
+from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.pipeline import get_service_account_user
 from gitops_ctl.trust.provenance import AcceptedRevisions
@@ -144,7 +145,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
         are_in_one_cluster=clusters.are_same,
         render=build_checkout_render(settings.directory, revision=settings.revision),
     )
-    index: DesiredStateIndex = build_index(syncs=lambda: syncs)
+    index: DesiredStateIndex = build_index(syncs=SyncLister.from_syncs(syncs))
     inventory_owner = InventoryOwner(
         sync.metadata.namespace, sync.metadata.name, sync.metadata.uid, index.get_owner(sync)
     )
@@ -159,7 +160,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
             own = await index.find_awaited_document(sync, discovery=await request.cluster.mapper.get_discovery())
             # An outdated Sync applies nothing, and its settings may not render the checkout at all.
             first = None if find_outdated_field(sync, own) else await compare(request)
-            sync, index = _select_sync(declared, settings), build_index(syncs=lambda: declared)
+            sync, index = _select_sync(declared, settings), build_index(syncs=SyncLister.from_syncs(declared))
             second = await compare(replace(request, sync=sync, index=index))
             comparison = second if first is None else merge_comparisons(first, second)
     documents = await asyncio.to_thread(index.load_documents, sync, revision=revision)

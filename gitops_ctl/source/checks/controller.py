@@ -112,10 +112,15 @@ class ChecksController(ManagedController):
     def _on_sync_change(self, change: CacheChange[JsonObject]) -> None:
         for side in (change.old, change.new):
             if side is not None:
-                self._enqueue(_get_source_key(side.value))
+                # A reconcile looks at every Sync, and one commit changes the status of each: coalesce the changes.
+                self._enqueue(_get_source_key(side.value), delay_s=len(self._syncs.cache) // 10 * 0.01)
 
-    def _enqueue(self, source: NamespacedName) -> None:
-        if self._sources.cache.get(source) is not None:
+    def _enqueue(self, source: NamespacedName, *, delay_s: float = 0.0) -> None:
+        if self._sources.cache.get(source) is None:
+            return
+        if delay_s:
+            self.queue.add_after(source, delay_s)
+        else:
             self.queue.add(source)
 
     def _enqueue_all(self, _sync: NamespacedName) -> None:

@@ -6,9 +6,9 @@ deleted.
 """
 
 import asyncio
-from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
@@ -21,6 +21,7 @@ from gitops_ctl.documents.rules.set_rules import drop_redundant, validate_set
 from gitops_ctl.kube.discovery import Discovery
 from gitops_ctl.sync.depends_on import find_cycle
 from gitops_ctl.sync.desired.build import SiblingSync, SyncScope, build_desired_state
+from gitops_ctl.sync.desired.changes import ChangeLister, RevisionChanges
 from gitops_ctl.sync.desired.order import CONTAINER_KINDS
 from gitops_ctl.sync.desired.rendered import (
     RenderedSet,
@@ -30,6 +31,7 @@ from gitops_ctl.sync.desired.rendered import (
     refuse_render,
 )
 from gitops_ctl.sync.desired.self_managed import diff_routing_fields, get_sync_id, list_declared_syncs
+from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import get_kubeconfig_secret
 from gitops_ctl.sync.model import DesiredManifest, DesiredState, InventoryEntry, OwnerId
 from gitops_ctl.sync.prune.plan import find_in_doubt
@@ -43,10 +45,20 @@ RecordedIdLoader = Callable[[Sync], Awaitable[frozenset[ObjectId]]]
 """Loads the IDs of the objects that a Sync has applied or holds."""
 
 
+@dataclass(frozen=True, slots=True)
+class _CachedState:
+    """A desired state with what it was built from. `scopes` has the answers of discovery that it depends on."""
+
+    state: DesiredState
+    spec_key: tuple[object, ...]
+    revision: AcceptedRevision
+    scopes: Mapping[GroupVersionKind, bool | None]
+
+
 class DesiredStateIndex:
     """Answers which objects each Sync declares.
 
-    `syncs` returns all existing Syncs. While this process knows no revision of a Sync, as after a restart, `recorded`
+    `syncs` has all existing Syncs. While this process knows no revision of a Sync, as after a restart, `recorded`
     is used instead: the Sync still claims what its inventory and status list.
     """
 
@@ -56,10 +68,11 @@ class DesiredStateIndex:
         revisions: AcceptedRevisions,
         load: DocumentLoader,
         cluster_uid: str,
-        syncs: Callable[[], Iterable[Sync]],
+        syncs: SyncLister,
         recorded: RecordedIdLoader,
         are_in_one_cluster: Callable[[Sync, Sync], Awaitable[bool]],
         render: RenderLoader = refuse_render,
+        list_changes: ChangeLister | None = None,
     ) -> None:
         self.revisions = revisions
         self.cluster_uid = cluster_uid
@@ -67,7 +80,8 @@ class DesiredStateIndex:
         self._syncs = syncs
         self._load_recorded = recorded
         self._are_in_one_cluster = are_in_one_cluster
-        self._states: dict[NamespacedName, tuple[tuple[object, ...], DesiredState]] = {}
+        self._states: dict[NamespacedName, _CachedState] = {}
+        self._changes = None if list_changes is None else RevisionChanges(list_changes)
         self._loading: dict[NamespacedName, asyncio.Lock] = {}
 
     def get_owner(self, sync: Sync) -> OwnerId:
@@ -88,14 +102,30 @@ class DesiredStateIndex:
         key = NamespacedName(sync.metadata.namespace, sync.metadata.name)
         async with self._loading.setdefault(key, asyncio.Lock()):
             scope = self._build_scope(sync)
-            input_key = (*get_input_key(sync, revision), scope.siblings)
+            spec_key = (sync.metadata.uid, sync.metadata.generation, scope.siblings)
             known = self._states.get(key)
-            if known is not None and known[0] == input_key and not known[1].unserved:
-                return known[1]
-            before = known[1].objects if known is not None else {}
-            state = await asyncio.to_thread(self._build, scope, sync, revision, discovery, before)
-            self._states[key] = (input_key, state)
+            if known is not None and known.spec_key == spec_key and not known.state.unserved:
+                if get_input_key(sync, known.revision) == get_input_key(sync, revision):
+                    return known.state
+                if await self._is_still_valid(known, sync, revision, discovery):
+                    self._states[key] = replace(known, revision=revision)
+                    return known.state
+            before = known.state.objects if known is not None else {}
+            scopes: dict[GroupVersionKind, bool | None] = {}
+            state = await asyncio.to_thread(self._build, scope, sync, revision, discovery, before, scopes=scopes)
+            self._states[key] = _CachedState(state, spec_key, revision, scopes)
             return state
+
+    async def _is_still_valid(
+        self, known: _CachedState, sync: Sync, revision: AcceptedRevision, discovery: Discovery
+    ) -> bool:
+        """Return True if a new revision would give the same state. A render can read any file and has its own cache."""
+        return (
+            self._changes is not None
+            and sync.spec.render is None
+            and all(_find_scope(gvk, discovery) == scope for gvk, scope in known.scopes.items())
+            and await self._changes.is_unchanged(sync.spec.path, known.revision, revision)
+        )
 
     def _build(
         self,
@@ -104,10 +134,13 @@ class DesiredStateIndex:
         revision: AcceptedRevision,
         discovery: Discovery,
         known: Mapping[ObjectId, DesiredManifest],
+        *,
+        scopes: dict[GroupVersionKind, bool | None] | None = None,
     ) -> DesiredState:
+        answers = {} if scopes is None else scopes
+
         def is_namespaced(gvk: GroupVersionKind) -> bool | None:
-            result = discovery.resources.get(gvk) or discovery.preferred.get(gvk.group_kind)
-            return result.namespaced if result is not None else None
+            return answers.setdefault(gvk, _find_scope(gvk, discovery))
 
         loaded = self._load_or_render(sync, revision)
         state = build_desired_state(
@@ -132,7 +165,8 @@ class DesiredStateIndex:
         )
 
     def _list_siblings(self, sync: Sync) -> tuple[SiblingSync, ...]:
-        """Return the other Syncs of the same source."""
+        """Return the other Syncs of the same source that may read this one's files."""
+        path = sync.spec.path if sync.spec.render is None else ""
         siblings = [
             SiblingSync(
                 other.metadata.name,
@@ -140,7 +174,7 @@ class DesiredStateIndex:
                 other.spec.target_namespace or "",
                 get_kubeconfig_secret(other) != get_kubeconfig_secret(sync),
             )
-            for other in self._list_same_source(sync)
+            for other in self._syncs.list_overlapping(_get_source_key(sync), path)
             if other.metadata.name != sync.metadata.name and not other.metadata.deletion_timestamp
         ]
         return tuple(sorted(siblings, key=lambda sibling: sibling.sync))
@@ -266,7 +300,7 @@ class DesiredStateIndex:
             return await self._guess(sync, revision)
 
     def _list_same_source(self, sync: Sync) -> list[Sync]:
-        return [other for other in list(self._syncs()) if _get_source_key(other) == _get_source_key(sync)]
+        return self._syncs.list_overlapping(_get_source_key(sync), "")
 
     async def get_latest_state(self, sync: Sync, *, discovery: Discovery) -> DesiredState | None:
         """Return a Sync's current desired state, or None if it has no revision or cannot be read or rendered.
@@ -317,14 +351,17 @@ class DesiredStateIndex:
 
     def list_syncs(self) -> list[Sync]:
         """Return every Sync that exists."""
-        return list(self._syncs())
+        return list(self._syncs.list_all())
 
     async def has_neighbours(self, sync: Sync) -> bool:
         """Return True if another Sync targets the same cluster."""
-        return bool(await self._list_same_cluster(sync))
+        for other in self._syncs.list_all():
+            if other.metadata.uid != sync.metadata.uid and await self._are_in_one_cluster(sync, other):
+                return True
+        return False
 
     async def _list_same_cluster(self, sync: Sync) -> list[Sync]:
-        others = (other for other in list(self._syncs()) if other.metadata.uid != sync.metadata.uid)
+        others = (other for other in list(self._syncs.list_all()) if other.metadata.uid != sync.metadata.uid)
         return [other for other in others if await self._are_in_one_cluster(sync, other)]
 
     async def _get_claimed_ids(self, sync: Sync, discovery: Discovery) -> frozenset[ObjectId]:
@@ -332,7 +369,7 @@ class DesiredStateIndex:
             if (state := await self.get_latest_state(sync, discovery=discovery)) is not None:
                 return state.declared_ids
         known = self._states.get(NamespacedName(sync.metadata.namespace, sync.metadata.name))
-        return known[1].declared_ids if known is not None else await self._load_recorded(sync)
+        return known.state.declared_ids if known is not None else await self._load_recorded(sync)
 
     async def find_own_document(self, sync: Sync, *, discovery: Discovery) -> DesiredManifest | None:
         """Return a Sync's own document at the latest revision, from any Sync of the same source that declares it."""
@@ -344,10 +381,8 @@ class DesiredStateIndex:
         Only those two are loaded, so that a reconcile does not wait for all other Syncs.
         """
         owner = self._get_applier(sync)
-        appliers = [
-            sync,
-            *(other for other in self._list_same_source(sync) if owner and self.get_owner(other) == owner),
-        ]
+        named = self._syncs.list_valid([owner.key] if owner and self.is_from_git(sync) else [])
+        appliers = [sync, *(other for other in named if self.get_owner(other) == owner)]
         reliable = [
             other
             for other in appliers
@@ -369,13 +404,14 @@ class DesiredStateIndex:
         """Return True if the child would close a `dependsOn` cycle by waiting for its parent."""
         if not parent.spec.depends_on or parent is child:
             return False
-        same_namespace = [
-            other for other in list(self._syncs()) if other.metadata.namespace == child.metadata.namespace
-        ]
-        edges = {other.metadata.name: other.spec.depends_on for other in same_namespace} | {
-            child.metadata.name: (parent.metadata.name,)
-        }
-        return bool(find_cycle(child.metadata.name, edges=lambda name: edges.get(name, ())))
+
+        def list_edges(name: str) -> Sequence[str]:
+            if name == child.metadata.name:
+                return (parent.metadata.name,)
+            other = next(self._syncs.list_valid([NamespacedName(child.metadata.namespace, name)]), None)
+            return () if other is None else other.spec.depends_on
+
+        return bool(find_cycle(child.metadata.name, edges=list_edges))
 
     async def _find_document(
         self, syncs: Iterable[Sync], item: ObjectId, discovery: Discovery
@@ -393,8 +429,15 @@ class DesiredStateIndex:
 
     def forget(self, key: NamespacedName) -> None:
         """Drop the cached state of a deleted Sync."""
-        self._states.pop(key, None)
+        if (known := self._states.pop(key, None)) is not None and self._changes is not None:
+            self._changes.forget(known.revision.source)
         self._loading.pop(key, None)
+
+
+def _find_scope(gvk: GroupVersionKind, discovery: Discovery) -> bool | None:
+    """Return whether a kind is namespaced, or None if it is not served."""
+    resource = discovery.resources.get(gvk) or discovery.preferred.get(gvk.group_kind)
+    return resource.namespaced if resource is not None else None
 
 
 def _get_source_key(sync: Sync) -> NamespacedName:

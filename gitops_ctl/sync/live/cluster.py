@@ -74,6 +74,7 @@ class LiveCluster:
         self._failed_jobs: dict[ObjectId, str] = {}
         self._stack = AsyncExitStack()
         self._is_closed = False
+        self._may_have_unused = False
 
     async def __aenter__(self) -> Self:
         return self
@@ -97,12 +98,18 @@ class LiveCluster:
             TransientError: discovery failed, or the cluster was closed in the meantime.
         """
         desired = frozenset(kind for kind in kinds if kind.group_kind not in NEVER_WATCHED)
+        self._may_have_unused |= not desired.issuperset(self._watched_kinds.get(sync_key, ()))
         self._watched_kinds[sync_key] = desired
         for kind in desired:
             if (kind not in self._informers and kind not in self._served_as) or kind in self._absent:
                 await self._start_informer(kind)
-        await self._stop_unused_informers()
-        waiting = [informer.settled.wait() for kind in desired if (informer := self._get_informer(kind)) is not None]
+        if self._may_have_unused:  # the search looks at every Sync
+            await self._stop_unused_informers()
+        waiting = [
+            informer.settled.wait()
+            for informer in map(self._get_informer, desired)
+            if informer is not None and not informer.settled.is_set()
+        ]
         if waiting:
             try:
                 async with asyncio.timeout(SETTLE_S):
@@ -127,6 +134,7 @@ class LiveCluster:
             raise Unavailable("the connection to the cluster was closed")  # a new informer would never be stopped
         self._absent.discard(kind)
         self._served_as[kind] = resource.gvk
+        self._may_have_unused = True
         if resource.gvk in self._informers:
             return
         group_kind = resource.gvk.group_kind
@@ -150,6 +158,7 @@ class LiveCluster:
             return await self.mapper.get_preferred(kind.group_kind)
 
     async def _stop_unused_informers(self) -> None:
+        self._may_have_unused = False
         needed = {self._served_as.get(kind, kind) for kinds in self._watched_kinds.values() for kind in kinds}
         for kind in [kind for kind in self._informers if kind not in needed]:
             del self._informers[kind]

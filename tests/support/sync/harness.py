@@ -25,6 +25,7 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.git.tree import diff_trees
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig, load_cluster
 from gitops_ctl.kube.runtime.informer import InformerTiming
@@ -124,6 +125,11 @@ class Loader:
             store.close()
 
 
+def list_changes(revision: AcceptedRevision, earlier_tree: str) -> list[str]:
+    with ObjectStore.open(revision.store_path) as store:
+        return [change.path for change in diff_trees(store, earlier_tree, revision.tree)]
+
+
 @dataclass
 class SyncHarness:
     """One tenant namespace with a repository, Syncs and their controller."""
@@ -189,6 +195,7 @@ class SyncHarness:
             namespace=self.namespace,
             emit=lambda _tree, kind, reason, note: self.events.append((kind, reason, note)),
             timing=timing,
+            list_changes=list_changes,
             **options,
         )
         self.checked = CheckedLoader(self.loader)
