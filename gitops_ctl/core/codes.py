@@ -188,6 +188,12 @@ class ErrorCode(enum.Enum):
     SPLICE_REFUSED = ErrorSpec(3050, "splice-refused", "SpliceRefused", "make the change manually")
     VALUES_REFUSED = ErrorSpec(3051, "values-refused", "ValuesRefused", "set the values that the message names manually")
 
+    # 306x: proxies and notifications
+    PROXY_INVALID = ErrorSpec(3060, "proxy-invalid", "ProxyInvalid", "set it to http://host:port or http://user:password@host:port, with the login percent-encoded")
+    PROXY_FAILED = ErrorSpec(3061, "proxy-failed", "ProxyFailed", "check HTTPS_PROXY and the rules of the proxy, or add the server to NO_PROXY")
+    NOTIFICATIONS_INVALID = ErrorSpec(3062, "notifications-invalid", "NotificationsInvalid", "correct the file of notification endpoints")
+    NOTIFICATION_FAILED = ErrorSpec(3063, "notification-failed", "NotificationFailed", "check the endpoint with gitops-ctl notify-test")
+
     # 40xx: machines
     MACHINE_UNREACHABLE = ErrorSpec(4001, "machine-unreachable", "MachineUnreachable", "make its address reachable from the worker, or correct it")
     MACHINE_CERTIFICATE_REFUSED = ErrorSpec(4002, "machine-certificate-refused", "MachineCertificateRefused", "store a talosconfig for this cluster, with a valid client certificate, in the Secret")

@@ -1,6 +1,6 @@
 """The HTTP client for forges, built on httpx2.
 
-* Proxies and credentials from the environment are ignored.
+* Only the proxy variables are read from the environment, never credentials.
 
 * Every wait has a timeout, and so does the request as a whole.
 
@@ -14,6 +14,7 @@
 """
 
 import asyncio
+import os
 import random
 import ssl
 from collections.abc import Callable, Iterator, Mapping
@@ -36,6 +37,7 @@ from gitops_ctl.core.errors import (
     caused_by,
 )
 from gitops_ctl.core.http import DEFAULT_REQUEST_LIMITS, HttpResponse, RequestLimits
+from gitops_ctl.core.proxy import Proxy, build_proxy_error, find_proxy
 from gitops_ctl.forge.errors import AnswerRefused, RedirectRefused, ResponseTooLong
 from gitops_ctl.forge.rate_limit import ForgeRateLimiter, parse_rate_limit, parse_retry_after
 
@@ -54,9 +56,10 @@ _READ_METHODS: Final = ("GET", "HEAD")
 
 @dataclass(slots=True)
 class _Pool:
-    """The connection pool for one CA bundle."""
+    """The connection pool for one CA bundle and proxy."""
 
     client: httpx2.AsyncClient
+    proxy: Proxy | None
     busy: int = 0
 
 
@@ -80,7 +83,7 @@ class HttpxClient:
         self._jitter = jitter
         self._transport = transport
         self._rate_limiter = ForgeRateLimiter(clock)
-        self._pools: dict[bytes | None, _Pool] = {}
+        self._pools: dict[tuple[bytes | None, Proxy | None], _Pool] = {}
 
     async def __aenter__(self) -> Self:
         return self
@@ -161,7 +164,7 @@ class HttpxClient:
         pool.busy += 1
         try:
             for _ in range(_MAX_REDIRECTS + 1):
-                with _map_errors(_format_call(request), sent=not repeatable):
+                with _map_errors(request, pool.proxy, sent=not repeatable):
                     response = await _send(pool.client, request, max_bytes=limits.max_bytes)
                 if response.status not in _REDIRECTS:
                     return response
@@ -171,7 +174,8 @@ class HttpxClient:
             pool.busy -= 1
 
     async def _get_pool(self, ca: bytes | None, request: httpx2.Request) -> _Pool:
-        pool = self._pools.get(ca)
+        proxy = find_proxy(*_get_origin(request.url), environment=os.environ)
+        pool = self._pools.get((ca, proxy))
         if pool is None:
             await self._drop_idle()
             client = httpx2.AsyncClient(
@@ -179,16 +183,17 @@ class HttpxClient:
                 timeout=_TIMEOUTS,
                 follow_redirects=False,
                 trust_env=False,
+                proxy=proxy.url if proxy else None,
                 transport=self._transport,
             )
-            pool = self._pools[ca] = _Pool(client)
+            pool = self._pools[ca, proxy] = _Pool(client, proxy)
         return pool
 
     async def _drop_idle(self) -> None:
         """Close idle pools beyond the limit. Tenants control the CA bundles, so their number is capped."""
-        idle = [ca for ca, pool in self._pools.items() if not pool.busy]
-        for ca in idle[: max(0, len(self._pools) - _MAX_CA_BUNDLES + 1)]:
-            await self._pools.pop(ca).client.aclose()
+        idle = [key for key, pool in self._pools.items() if not pool.busy]
+        for key in idle[: max(0, len(self._pools) - _MAX_CA_BUNDLES + 1)]:
+            await self._pools.pop(key).client.aclose()
 
 
 def _build_request(method: str, url: str, *, headers: Mapping[str, str], body: bytes) -> httpx2.Request:
@@ -278,14 +283,17 @@ def _build_ssl_context(ca: bytes | None, request: httpx2.Request) -> ssl.SSLCont
 
 
 @contextmanager
-def _map_errors(call: str, *, sent: bool) -> Iterator[None]:
+def _map_errors(request: httpx2.Request, proxy: Proxy | None, *, sent: bool) -> Iterator[None]:
     """Convert httpx2 exceptions into gitops-ctl errors."""
+    call = _format_call(request)
     try:
         yield
     except _NEVER_SENT as error:
         if caused_by(error, ssl.SSLCertVerificationError):
             message = f"{call}: the certificate of the server is not trusted"
             raise BlockedError(message, code=ErrorCode.CERTIFICATE_REFUSED) from error
+        if proxy is not None and not isinstance(error, httpx2.PoolTimeout):
+            raise build_proxy_error(proxy, server=request.url.netloc.decode(), response=str(error)) from error
         raise _no_response_error(call, "no connection", sent=False) from error
     except httpx2.LocalProtocolError:
         # The exception quotes the invalid header, which may be the token.

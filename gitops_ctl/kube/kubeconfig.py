@@ -4,8 +4,6 @@ The client library's merger is not used: given several files it takes the last `
 the first. Sections are typed `Any` because they are passed to the library's loader.
 """
 
-import contextlib
-import ipaddress
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -18,6 +16,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import get_str
+from gitops_ctl.core.proxy import bypasses_proxy, get_variable
 
 KUBECONFIG_LIMIT_BYTES: Final = 1024 * 1024
 DATA_FIELDS: Final = ("client-certificate", "client-key", "certificate-authority")
@@ -194,14 +193,10 @@ def resolve_proxy(cluster: Section, *, environment: Mapping[str, str]) -> str | 
         Refused: the proxy is not an HTTP proxy.
         ValueError: a URL is malformed.
     """
-
-    def variable(name: str) -> str:
-        return environment.get(name.upper()) or environment.get(name, "")
-
     server = URL(cluster["server"])
     proxy, source = get_str(cluster, "proxy-url"), "proxy-url"
-    if not proxy and not _bypasses_proxy(server, no_proxy=variable("no_proxy")):
-        proxy, source = variable(f"{server.scheme}_proxy"), f"{server.scheme.upper()}_PROXY"
+    if not proxy and not bypasses_proxy(server.host or "", server.port, no_proxy=get_variable(environment, "NO_PROXY")):
+        proxy, source = get_variable(environment, f"{server.scheme}_proxy"), f"{server.scheme.upper()}_PROXY"
     if not proxy:
         return None
     url = URL(proxy if "://" in proxy else f"http://{proxy}")
@@ -211,19 +206,6 @@ def resolve_proxy(cluster: Section, *, environment: Mapping[str, str]) -> str | 
             hint="use an http or https proxy, or forward a port",
         )
     return str(url)
-
-
-def _bypasses_proxy(server: URL, *, no_proxy: str) -> bool:
-    """Return True if the server is loopback or matches a name, domain, address or network in `NO_PROXY`."""
-    host = server.host or ""
-    for entry in ("localhost", "127.0.0.0/8", "::1", *no_proxy.lower().replace(",", " ").split()):
-        name = entry.removesuffix(f":{server.port}").strip("[]").removeprefix("*")
-        if entry == "*" or host == name or host.endswith(f".{name.removeprefix('.')}"):
-            return True
-        with contextlib.suppress(ValueError):
-            if ipaddress.ip_address(host) in ipaddress.ip_network(name, strict=False):
-                return True
-    return False
 
 
 def _quote(name: str) -> str:

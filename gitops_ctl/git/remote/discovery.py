@@ -16,6 +16,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.git.remote.errors import error_from_status, host_verification_error, sanitize
 from gitops_ctl.git.remote.fetch import Credentials, FetchRequest, RemoteTip
+from gitops_ctl.git.remote.tunnel import open_tunnel
 
 MAX_RESPONSE_BYTES: Final = 64 * 1024 * 1024
 USER_AGENT: Final = "git/2.0 (gitops-ctl)"
@@ -59,6 +60,7 @@ def check_push_redirect(request: FetchRequest) -> None:
 
     Raises:
         Refused: URL_REFUSED.
+        Unavailable: PROXY_FAILED.
     """
     with suppress(OSError, http.client.HTTPException), _get(request, service="git-receive-pack") as response:
         if http.HTTPStatus.MULTIPLE_CHOICES <= response.status < http.HTTPStatus.BAD_REQUEST:
@@ -77,6 +79,8 @@ def _get(request: FetchRequest, *, service: str) -> Iterator[http.client.HTTPRes
     with closing(
         http.client.HTTPSConnection(host, url.port, timeout=request.limits.timeout_s, context=context)
     ) as connection:
+        if request.proxy is not None:
+            connection.sock = context.wrap_socket(open_tunnel(request.proxy, request), server_hostname=host)
         connection.request("GET", f"{url.path}/info/refs?service={service}", headers=headers)
         with connection.getresponse() as response:
             yield response

@@ -21,6 +21,7 @@ from gitops_ctl.core.errors import (
     Unavailable,
 )
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_str
+from gitops_ctl.core.proxy import Proxy, parse_proxy
 from gitops_ctl.git.url import GitUrl, parse_url
 
 MIB: Final = 1024 * 1024
@@ -110,6 +111,7 @@ class FetchRequest:
         ca: PEM certificates that replace the system CAs, for https.
         known_hosts: in OpenSSH format; required for ssh.
         shallow_only: fetch only the tip, even if `known` is set.
+        proxy: for https. The transport sets it.
     """
 
     url: GitUrl
@@ -121,6 +123,13 @@ class FetchRequest:
     known_hosts: bytes | None = None
     limits: FetchLimits = field(default_factory=FetchLimits)
     shallow_only: bool = False
+    proxy: Proxy | None = None
+
+    @property
+    def secrets(self) -> tuple[str, ...]:
+        """The values to redact from any output."""
+        own = self.credentials.secrets if self.credentials else ()
+        return (*own, self.proxy.password) if self.proxy else own
 
     def to_json(self) -> JsonObject:
         """Encode the request for the child. The result contains secrets."""
@@ -138,6 +147,7 @@ class FetchRequest:
             "knownHosts": self.known_hosts.decode(errors="replace") if self.known_hosts else None,
             "limits": {name: getattr(self.limits, name) for name in FetchLimits.__slots__},
             "shallowOnly": self.shallow_only,
+            "proxy": self.proxy.url if self.proxy else None,
         }
 
     @classmethod
@@ -163,6 +173,7 @@ class FetchRequest:
                 commits=get_int(limits, "commits"),
             ),
             shallow_only=get_bool(obj, "shallowOnly"),
+            proxy=parse_proxy(proxy) if (proxy := get_str(obj, "proxy")) else None,
         )
 
 

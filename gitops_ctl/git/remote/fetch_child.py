@@ -27,6 +27,7 @@ from gitops_ctl.git.remote.discovery import USER_AGENT, build_authorization, dis
 from gitops_ctl.git.remote.errors import error_from_libgit2, host_verification_error
 from gitops_ctl.git.remote.fetch import Credentials, FetchRequest, FetchResult, RemoteTip
 from gitops_ctl.git.remote.serve import serve
+from gitops_ctl.git.remote.tunnel import start_relay
 
 WINDOW_BYTES: Final = 32 * 1024 * 1024
 MAPPED_BYTES: Final = 256 * 1024 * 1024
@@ -90,11 +91,12 @@ class Libgit2Download(Download):
         self.received_bytes = 0
         self._request = request
         self._remote = repository.remotes.create_anonymous(request.url.normalised)
+        self._proxy = start_relay(request)
 
     def list_refs(self) -> RemoteTip:
         callbacks = StrictCallbacks(self._request)
         try:
-            heads = self._remote.list_heads(callbacks=callbacks)
+            heads = self._remote.list_heads(callbacks=callbacks, proxy=self._proxy)
         except (pygit2.GitError, KeyError, ValueError) as error:
             raise self._convert_error(error, callbacks) from error
         return get_tip({head.name or "": str(head.oid) for head in heads}, self._request.ref.full)
@@ -106,7 +108,7 @@ class Libgit2Download(Download):
         """Fetch a full ref name or a commit ID."""
         callbacks = StrictCallbacks(self._request, received_bytes=self.received_bytes)
         try:
-            stats = self._remote.fetch([f"+{source}:{INCOMING}"], callbacks=callbacks, depth=depth)
+            stats = self._remote.fetch([f"+{source}:{INCOMING}"], callbacks=callbacks, depth=depth, proxy=self._proxy)
         except (pygit2.GitError, KeyError, ValueError, MemoryError) as error:
             raise self._convert_error(error, callbacks) from error
         self.received_bytes += stats.received_bytes

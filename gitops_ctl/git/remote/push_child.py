@@ -19,6 +19,7 @@ from gitops_ctl.git.remote.fetch import FetchRequest
 from gitops_ctl.git.remote.fetch_child import StrictCallbacks, configure_libgit2
 from gitops_ctl.git.remote.push import ZERO_ID, PushRequest
 from gitops_ctl.git.remote.serve import serve
+from gitops_ctl.git.remote.tunnel import start_relay
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import diff_trees
 
@@ -90,7 +91,7 @@ def push(request: PushRequest) -> JsonObject:
     # Force the update so that a proposal branch can be rebuilt. The lease guards it.
     specs = [f"+{request.refspec}" if request.expected else request.refspec]
     try:
-        remote.push(specs, callbacks=callbacks)
+        remote.push(specs, callbacks=callbacks, proxy=start_relay(request.remote))
     except _LeaseMismatch as stop:
         return {"lost": stop.actual}
     except (pygit2.GitError, KeyError, ValueError) as error:

@@ -2,12 +2,15 @@
 
 Each child has its own session and a clean environment, and its process group is killed at the deadline. Only one fetch
 runs per repository at a time; the deadline of a waiting fetch starts when it gets the lock. A child returns one
-size-limited JSON document with a result or a 30xx error.
+size-limited JSON document with a result or a 30xx error. An https server is reached through `HTTPS_PROXY`, which the
+child receives with the request.
 """
 
 import asyncio
 import json
+import os
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, Protocol
 from weakref import WeakValueDictionary
@@ -17,6 +20,7 @@ import msgspec
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, InternalError, TransientError
 from gitops_ctl.core.json_value import JsonObject, get_object
+from gitops_ctl.core.proxy import find_proxy
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.sandbox.child import Child, ChildOutput, start_child
 from gitops_ctl.core.sandbox.limits import LIMIT_SIGNALS
@@ -117,7 +121,8 @@ class ChildTransport:
     async def _call(
         self, task: str, request: FetchRequest, *, extra: JsonObject | None = None, module: str = FETCH_MODULE
     ) -> JsonObject:
-        known = request.credentials.secrets if request.credentials else ()
+        url = request.url
+        request = replace(request, proxy=find_proxy(url.scheme, url.host, url.port, environment=os.environ))
         child = await self._acquire_child(module)
         try:
             document = {"task": task, "scratch": str(child.home), "request": request.to_json(), **(extra or {})}
@@ -130,7 +135,7 @@ class ChildTransport:
         except msgspec.DecodeError as error:
             raise InternalError("the fetch process returned an invalid response") from error
         if "error" in response:
-            raise _redact_error(error_from_json(get_object(response, "error")), known)
+            raise _redact_error(error_from_json(get_object(response, "error")), request.secrets)
         return get_object(response, "ok")
 
     async def _acquire_child(self, module: str) -> Child:
@@ -184,8 +189,7 @@ def _exit_error(output: ChildOutput, request: FetchRequest) -> GitopsError:
             f"the fetch from {url} was killed by signal {-code}: it exceeded a memory, CPU time or file size limit"
         )
         return TransientError(message, code=ErrorCode.FETCH_TOO_LARGE, subject=url)
-    known = request.credentials.secrets if request.credentials else ()
-    lines = redact_text(output.stderr.decode(errors="replace"), known=known).strip().splitlines()
+    lines = redact_text(output.stderr.decode(errors="replace"), known=request.secrets).strip().splitlines()
     if lines and lines[-1].startswith("MemoryError"):
         return out_of_memory_error(url, limit_bytes=request.limits.memory_bytes)
     return InternalError(

@@ -71,15 +71,13 @@ async def test_every_wait_of_a_request_has_a_limit():
     assert script.asked[0].extensions["timeout"] == {"connect": 5.0, "read": 30.0, "write": 30.0, "pool": 5.0}
 
 
-async def test_nothing_comes_from_the_environment(monkeypatch, tmp_path):
-    monkeypatch.setenv("HTTPS_PROXY", "http://127.0.0.1:1")
+async def test_no_login_and_no_key_log_comes_from_the_environment(monkeypatch, tmp_path):
     monkeypatch.setenv("SSLKEYLOGFILE", str(tmp_path / "keys"))
     (tmp_path / "netrc").write_text("machine git.example.net login a password b")
     monkeypatch.setenv("NETRC", str(tmp_path / "netrc"))
     http, script, _ = client(says(200))
     await http.request("GET", HERE)
     assert "authorization" not in script.asked[0].headers
-    assert not http._pools[None].client._mounts
     assert not (tmp_path / "keys").exists()
 
 

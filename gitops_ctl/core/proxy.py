@@ -1,0 +1,100 @@
+"""Choose the HTTP proxy for a server from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of kubectl."""
+
+import base64
+import ipaddress
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Final
+from urllib.parse import quote, unquote, urlsplit
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, Unavailable
+
+ALWAYS_DIRECT: Final = ("localhost", "127.0.0.0/8", "::1")
+_DEFAULT_PORT: Final = 80
+
+
+@dataclass(frozen=True, slots=True)
+class Proxy:
+    """An HTTP proxy. Its `str` and `repr` show no login."""
+
+    host: str
+    port: int
+    username: str = field(default="", repr=False)
+    password: str = field(default="", repr=False)
+
+    def __str__(self) -> str:
+        return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
+
+    @property
+    def url(self) -> str:
+        """The URL with the login, which is a secret."""
+        login = f"{quote(self.username, safe='')}:{quote(self.password, safe='')}@" if self.username else ""
+        return f"http://{login}{self}"
+
+    @property
+    def headers(self) -> dict[str, str]:
+        """The headers of a CONNECT request."""
+        token = base64.b64encode(f"{self.username}:{self.password}".encode()).decode()
+        return {"Proxy-Authorization": f"Basic {token}"} if self.username else {}
+
+
+def get_variable(environment: Mapping[str, str], name: str) -> str:
+    """Return a proxy variable. The upper case name wins."""
+    return environment.get(name.upper()) or environment.get(name.lower(), "")
+
+
+def find_proxy(scheme: str, host: str, port: int, *, environment: Mapping[str, str]) -> Proxy | None:
+    """Return the proxy for a server, or None for a direct connection.
+
+    Raises:
+        BlockedError: PROXY_INVALID, the variable that applies is not the URL of an HTTP proxy.
+    """
+    name = f"{scheme.upper()}_PROXY"
+    text = get_variable(environment, name) if scheme in ("http", "https") else ""
+    if not text or bypasses_proxy(host, port, no_proxy=get_variable(environment, "NO_PROXY")):
+        return None
+    return parse_proxy(text, source=name)
+
+
+def parse_proxy(text: str, *, source: str = "") -> Proxy:
+    """Parse `[http://][user:password@]host[:port]`. `source` names the text in the error, which never quotes it.
+
+    Raises:
+        BlockedError: PROXY_INVALID.
+    """
+    with suppress(ValueError):
+        url = urlsplit(text if "://" in text else f"http://{text}")
+        # A path, query or fragment is usually the rest of a password that was not percent-encoded.
+        has_rest = url.path.strip("/") or url.query or url.fragment
+        if url.scheme == "http" and url.hostname and not has_rest and " " not in url.hostname:
+            url.hostname.encode("idna")
+            login = unquote(url.username or ""), unquote(url.password or "")
+            return Proxy(url.hostname, url.port or _DEFAULT_PORT, *login)
+    raise BlockedError("the value is not the URL of an HTTP proxy", code=ErrorCode.PROXY_INVALID, subject=source)
+
+
+def bypasses_proxy(host: str, port: int | None, *, no_proxy: str) -> bool:
+    """Return True if the server is loopback or matches a name, domain, address or network in `no_proxy`."""
+    host = host.strip("[]").lower()
+    for entry in (*ALWAYS_DIRECT, *no_proxy.lower().replace(",", " ").split()):
+        name = entry.removesuffix(f":{port}").strip("[]").removeprefix("*")
+        if entry == "*" or host == name or host.endswith(f".{name.removeprefix('.')}"):
+            return True
+        with suppress(ValueError):
+            if ipaddress.ip_address(host) in ipaddress.ip_network(name, strict=False):
+                return True
+    return False
+
+
+def build_proxy_error(proxy: Proxy, *, server: str, response: str) -> Unavailable:
+    """Return the error for a tunnel that did not come about. `response` starts with the proxy's status, if it sent one."""
+    status = response[:3]
+    if not status.isdecimal():
+        problem = f"gives no connection to {server}"
+    elif status == "407":
+        problem = "rejected the login" if proxy.username else "requires a login"
+    else:
+        problem = f"refused the connection to {server} with HTTP status {status}"
+    return Unavailable(f"the proxy {proxy} {problem}", code=ErrorCode.PROXY_FAILED)

@@ -1,0 +1,113 @@
+"""Git and forge requests through a real HTTP proxy that requires a login. Only the proxy can resolve the server."""
+
+import socket
+from dataclasses import replace
+from datetime import UTC, datetime
+
+import pytest
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.http import RequestLimits
+from gitops_ctl.forge.http import HttpxClient
+from gitops_ctl.git.commit_builder import GitIdentity, commit_files, create_alternate_repository
+from gitops_ctl.git.remote.push import PushRequest
+from gitops_ctl.git.remote.transport import ChildTransport, Credentials, FetchRequest, Ref
+from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.git.url import parse_url
+from tests.support.git.bare_remote import BareRemote
+from tests.support.git.children import error_of
+from tests.support.git.http_proxy import HOST, run_proxy
+from tests.support.git.servers import Authority, HttpsGitServer
+from tests.support.kube.clocks import JumpingClock
+
+pytestmark = pytest.mark.peers
+AUTHORITY = Authority()
+BRANCH = "gitops-ctl/taloscluster-site-1-0123456789abcdef"
+
+
+@pytest.fixture(scope="module")
+def proxy(tmp_path_factory):
+    with run_proxy(tmp_path_factory.mktemp("proxy")) as running:
+        yield running
+
+
+@pytest.fixture(autouse=True)
+def environment(monkeypatch, proxy):
+    monkeypatch.setenv("HTTPS_PROXY", proxy.url())
+    monkeypatch.setenv("NO_PROXY", "internal.test")
+
+
+@pytest.fixture
+def remote(tmp_path):
+    remote = BareRemote(tmp_path)
+    remote.commit({"a.yaml": "x: 1\n"})
+    remote.git("config", "http.receivepack", "true")
+    return remote
+
+
+@pytest.fixture
+def server(tmp_path):
+    certificate = AUTHORITY.issue(tmp_path / "tls", host=HOST)
+    with HttpsGitServer(tmp_path, certificate, bearer="planted-token", host=HOST) as running:
+        yield running
+
+
+@pytest.fixture
+def fetch(tmp_path, server, remote):
+    url, credentials = parse_url(server.url(remote.path.name)), Credentials(bearer_token="planted-token")
+    return FetchRequest(url, tmp_path / "copy", Ref("branch", "main"), credentials=credentials, ca=AUTHORITY.pem)
+
+
+async def call_forge(request: FetchRequest):
+    """The forge client only needs some HTTPS server."""
+    async with HttpxClient(clock=JumpingClock()) as http:
+        url = f"{request.url}/info/refs?service=git-upload-pack"
+        headers = {"Authorization": "Bearer planted-token"}
+        return await http.request("GET", url, headers=headers, limits=RequestLimits(ca=request.ca))
+
+
+async def test_fetch_push_and_forge_requests_are_tunnelled_without_showing_the_token(
+    tmp_path, proxy, server, remote, fetch
+):
+    tip = (await ChildTransport().fetch(fetch)).tip
+    assert tip == remote.head("main")
+    work = create_alternate_repository(tmp_path / "work", origin=fetch.repository)
+    with ObjectStore.open(work) as store:
+        author, at = GitIdentity("gitops-ctl", "gitops-ctl@example.net"), datetime(2026, 1, 1, tzinfo=UTC)
+        changes = {"a.yaml": b"x: 2\n"}
+        commit = commit_files(store, base=tip, changes=changes, message="m\n", author=author, at=at, signer=None)
+    push = PushRequest(replace(fetch, repository=work), f"{commit}:refs/heads/{BRANCH}", None, tip, ("a.yaml",))
+    await ChildTransport().push(push)
+    assert remote.head(BRANCH) == commit
+    assert commit.encode() in (await call_forge(fetch)).body
+    requests = [line.split() for line in proxy.list_requests() if f":{server.port} " in line]
+    assert {method for method, _, _ in requests} == {"CONNECT"}
+    assert not any("authorization" in headers.split(",") for _, _, headers in requests)
+
+
+@pytest.mark.usefixtures("forked_fetches")
+async def test_the_certificate_is_still_checked_inside_the_tunnel(fetch):
+    untrusted = replace(fetch, ca=Authority("another CA").pem)
+    for call in (ChildTransport().fetch(untrusted), call_forge(untrusted)):
+        assert (await error_of(call)).code is ErrorCode.CERTIFICATE_REFUSED
+
+
+@pytest.mark.usefixtures("forked_fetches")
+@pytest.mark.parametrize("fault", ["no login", "wrong login", "forbidden server", "down"])
+async def test_a_failure_of_the_proxy_names_the_proxy_and_not_its_login(monkeypatch, proxy, fetch, fault):
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        url = {
+            "no login": proxy.url(""),
+            "wrong login": proxy.url("manager:planted-wrong"),
+            "down": f"http://manager:planted-word@127.0.0.1:{closed.getsockname()[1]}",
+        }.get(fault, proxy.url())
+        monkeypatch.setenv("HTTPS_PROXY", url)
+        if fault == "forbidden server":
+            fetch = replace(fetch, url=parse_url("https://other.test/repo.git"))
+        for call in (ChildTransport().fetch(fetch), call_forge(fetch)):
+            error = await error_of(call)
+            assert error.code is ErrorCode.PROXY_FAILED
+            assert url.rpartition("@")[2].removeprefix("http://") in error.message
+            assert ("403" in error.message.split()) == (fault == "forbidden server")
+            assert "planted" not in error.message

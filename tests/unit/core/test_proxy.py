@@ -1,0 +1,40 @@
+"""Which proxy the environment selects."""
+
+import pytest
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.proxy import Proxy, find_proxy, parse_proxy
+
+ENVIRONMENT = {"https_proxy": "secure.example.net:3128", "HTTP_PROXY": "http://plain.example.net", "NO_PROXY": ".svc"}
+
+
+@pytest.mark.parametrize(
+    ("scheme", "host", "proxy"),
+    [
+        ("https", "git.example.net", Proxy("secure.example.net", 3128)),
+        ("http", "git.example.net", Proxy("plain.example.net", 80)),
+        ("https", "gitea.forge.svc", None),
+        ("https", "[::1]", None),
+        ("ssh", "git.example.net", None),
+    ],
+)
+def test_the_scheme_and_no_proxy_select_the_proxy(scheme, host, proxy):
+    assert find_proxy(scheme, host, 443, environment=ENVIRONMENT) == proxy
+
+
+def test_the_login_survives_encoding_and_is_not_shown():
+    proxy = parse_proxy("http://corp%5Cbot:planted%40word@[2001:db8::1]:8080/")
+    assert (proxy.username, proxy.password, str(proxy)) == ("corp\\bot", "planted@word", "[2001:db8::1]:8080")
+    assert parse_proxy(proxy.url) == proxy
+    assert "planted" not in repr(proxy)
+
+
+@pytest.mark.parametrize(
+    "text", ["socks5://a:planted@proxy", "https://proxy", "http://a:1/planted@proxy", "a:planted", "http://", "a..b"]
+)
+def test_an_unusable_variable_is_named_but_not_quoted(text):
+    with pytest.raises(BlockedError) as caught:
+        find_proxy("https", "git.example.net", 443, environment={"HTTPS_PROXY": text})
+    assert (caught.value.code, caught.value.subject) == (ErrorCode.PROXY_INVALID, "HTTPS_PROXY")
+    assert "planted" not in caught.value.message
