@@ -17,7 +17,8 @@ from gitops_ctl.app.crds import require_crds
 from gitops_ctl.app.domain_metrics import measure_domains
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
-from gitops_ctl.app.metrics import MeasuredGit, build_refresher
+from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher
+from gitops_ctl.app.monitoring import run_monitoring
 from gitops_ctl.app.rendering import RenderOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -56,6 +57,7 @@ class ManagerSettings:
     devices: ManagedTopologyOptions | None
     rollouts: RolloutIntervals
     network: NetworkOptions | None = None
+    notifications: Path | None = None
     render: RenderOptions | None = None
     shards: int = 1
 
@@ -91,7 +93,10 @@ async def run_manager(settings: ManagerSettings) -> int:
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
         try:
-            async with AsyncExitStack() as stack:
+            monitoring = run_monitoring(
+                controllers, metrics, events, clock=client.clock, path=settings.notifications, holds=_get_holds(leader)
+            )
+            async with monitoring, AsyncExitStack() as stack:
                 await run_unless_shutdown(shutdown, step=stack.enter_async_context(controllers.syncs))
                 work = _build_work(controllers, leader, metrics)
                 async with _build_endpoints(
@@ -109,6 +114,10 @@ def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadersh
     if settings.shards == 1:
         return LeaderElector(client, namespace=namespace, name=MANAGER_LEASE, identity=identity, timing=timing)
     return ShardCoordinator(client, namespace=namespace, identity=identity, count=settings.shards, timing=timing)
+
+
+def _get_holds(leader: Leadership) -> HoldsSource:
+    return leader.held.holds if isinstance(leader, ShardCoordinator) else lambda _source: True
 
 
 def _build_work(controllers: Controllers, leader: Leadership, metrics: Metrics) -> LeaderWork:
@@ -148,7 +157,9 @@ def _build_endpoints(
         apps["metrics"] = (
             build_metrics_app(
                 metrics,
-                refresh=build_refresher(metrics, syncs=controllers.syncs.syncs, drains=controllers.get_drain_ages),
+                refresh=build_refresher(
+                    metrics, syncs=controllers.syncs.syncs, drains=controllers.get_drain_ages, holds=_get_holds(leader)
+                ),
             ),
             settings.metrics,
         )

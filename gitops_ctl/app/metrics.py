@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, TypeVar
 from gitops_ctl.api.gitops.sync import SyncCounts
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.git.remote.push import PushRequest, PushResult
 from gitops_ctl.git.remote.transport import FetchRequest, FetchResult, RemoteTip
 from gitops_ctl.proposal.branch import ProposalGit
@@ -21,6 +22,8 @@ if TYPE_CHECKING:
     from gitops_ctl.scheduling.controller import SchedulingController
 
 ResultT = TypeVar("ResultT")
+HoldsSource = Callable[[NamespacedName], bool]
+"""Returns True if this manager reconciles a GitSource and its Syncs."""
 _STATES = tuple(SyncCounts.model_fields)
 
 
@@ -67,11 +70,12 @@ def build_refresher(
     *,
     syncs: SyncLister,
     drains: Callable[[], Mapping[str, float | None]] = dict,
+    holds: HoldsSource = lambda _source: True,
 ) -> Callable[[], None]:
     """Return a callback that sets the gauges from the caches. `drains` returns drain ages in seconds."""
 
     def refresh() -> None:
-        _count_syncs(metrics, syncs)
+        _count_syncs(metrics, syncs, holds)
         ages = drains()
         metrics.drains.set(len(ages))
         metrics.oldest_drain_seconds.set(max((age for age in ages.values() if age is not None), default=0.0))
@@ -79,10 +83,13 @@ def build_refresher(
     return refresh
 
 
-def _count_syncs(metrics: Metrics, syncs: SyncLister) -> None:
+def _count_syncs(metrics: Metrics, syncs: SyncLister, holds: HoldsSource) -> None:
+    """Count only this replica's Syncs, so that the sum over the replicas is right."""
     ready: Counter[str] = Counter({"True": 0, "False": 0, "Unknown": 0})
     objects: Counter[str] = Counter()
     for sync in syncs.list_all():
+        if not holds(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)):
+            continue
         condition = next((item for item in sync.status.conditions if item.type == "Ready"), None)
         ready[condition.status if condition is not None else "Unknown"] += 1
         for state in _STATES:

@@ -54,6 +54,10 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "Write Syncs for the Flux and Argo CD objects of a checkout.",
     ),
     "nac": ("gitops_ctl.cli.nac.command:nac", "Resolve, inspect and import Network as Code data for IOS-XE devices."),
+    "notify-test": (
+        "gitops_ctl.cli.commands.notify_test:notify_test",
+        "Send a test message to notification endpoints.",
+    ),
     "plan": (
         "gitops_ctl.cli.scheduling.plan_command:plan",
         "Preview a scheduling change or a software rollout.",

@@ -6,6 +6,7 @@ from typing import TypeVar
 from gitops_ctl.api.base import Model, parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, Outcome, PublishedPlan
+from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
@@ -25,6 +26,7 @@ class CachedConfig:
     marked: OwnedObject
     spec_digest: str
     phase: str = field(default="", compare=False)
+    summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
 
 def digest_spec(obj: JsonObject) -> str:
@@ -55,7 +57,11 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     is_same_spec = previous is not None and (previous.marked.uid, previous.state.generation) == (uid, generation)
     spec_digest = previous.spec_digest if previous is not None and is_same_spec else digest_spec(obj)
     return CachedConfig(
-        state, OwnedObject(uid, parse_owner(obj)), spec_digest, get_str(status, "phase", default="Pending")
+        state,
+        OwnedObject(uid, parse_owner(obj)),
+        spec_digest,
+        get_str(status, "phase", default="Pending"),
+        summarize(obj),
     )
 
 

@@ -3,6 +3,7 @@
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition
+from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
@@ -30,6 +31,7 @@ def trim_config(obj: JsonObject) -> ConfigState:
         wants_cleanup=applies and get_str(obj, "spec", "deletionPolicy") == "Delete",
         is_deleting=bool(get_str(obj, "metadata", "deletionTimestamp")),
         is_cleaned_up=is_current and get_str(cleanup, "status") == "True",
+        summary=summarize(obj),
     )
 
 

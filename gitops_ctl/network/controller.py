@@ -50,6 +50,7 @@ class NetworkControllerManager(ManagedController):
             timing=timing,
             page_size=_CONFIG_PAGE_SIZE,
         )
+        self.configs = configs
         builder.reconciles(self._controllers, self._on_controller_change)
         builder.watches(configs, self._on_config_change)
         for resource in _WORKER_RESOURCES:

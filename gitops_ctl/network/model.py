@@ -1,13 +1,14 @@
 """Immutable values of the manager's planners."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 from urllib.parse import urlsplit
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
+from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
@@ -61,6 +62,7 @@ class ConfigState:
     wants_cleanup: bool = False
     is_deleting: bool = False
     is_cleaned_up: bool = False
+    summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

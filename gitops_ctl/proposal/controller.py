@@ -92,6 +92,11 @@ class ProposalController(ManagedController):
         builder.reconciles(self._proposals, self._on_proposal_change)
         super().__init__(builder.build(self.reconciler.reconcile))
 
+    @property
+    def informer(self) -> Informer[JsonObject]:
+        """The Proposal informer, which this controller runs."""
+        return self._proposals
+
     def _get_source(self, key: NamespacedName) -> JsonObject | None:
         source = self._sources.cache.get(key)
         if source is None and not self._sources.usable:

@@ -5,6 +5,7 @@ They only decide what to enqueue. A reconcile reads its rollout from the API ser
 
 from typing import NamedTuple
 
+from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.fleet import names
@@ -33,6 +34,7 @@ class CachedRollout(NamedTuple):
     devices: frozenset[str]
     secrets: frozenset[str]
     source: NamespacedName | None
+    summary: ObjectSummary = NO_SUMMARY
 
 
 def trim_rollout(obj: JsonObject) -> CachedRollout:
@@ -47,6 +49,7 @@ def trim_rollout(obj: JsonObject) -> CachedRollout:
         devices=frozenset(get_str(target, "deviceName") for target in targets),
         secrets=frozenset(list_source_secrets(obj)),
         source=None if owner is None else NamespacedName(owner.namespace, owner.source),
+        summary=summarize(obj),
     )
 
 

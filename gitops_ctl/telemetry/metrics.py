@@ -1,7 +1,7 @@
 """Metrics of the manager, under controller-runtime's names so that existing dashboards work.
 
-Labels are bounded: kinds, verbs, results and states, never object names or values. Gauges are set from the caches
-before each scrape, and request counts come from the API client.
+Labels are kinds, verbs, results and states, never values. Only the `gitops_ctl_resource_*` series name objects. Gauges
+are set from the caches before each scrape, and request counts come from the API client.
 """
 
 from collections.abc import Callable, Iterator, Mapping
@@ -12,6 +12,8 @@ from prometheus_client.core import CounterMetricFamily, GaugeMetricFamily
 from prometheus_client.registry import Collector
 
 from gitops_ctl.telemetry.controller_metrics import SECONDS, ControllerMetrics
+from gitops_ctl.telemetry.notification_metrics import NotificationMetrics
+from gitops_ctl.telemetry.resource_metrics import ResourceCollector
 
 
 class Metrics:
@@ -39,6 +41,9 @@ class Metrics:
         self._register_device_metrics(gauge)
         self._register_config_metrics()
         self._register_latency_metrics()
+        self.resources = ResourceCollector()
+        self.registry.register(self.resources)
+        self.notifications = NotificationMetrics(self.registry)
 
     def _register_device_metrics(self, gauge: Callable[..., Gauge]) -> None:
         self.projections = CallbackCollector(

@@ -50,6 +50,11 @@ _GC_THRESHOLDS = (50_000, 20, 20)
 @click.option("--health-address", default="127.0.0.1:0", show_default=True)
 @click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
 @click.option("--webhook-address", default="", help="Address for push webhooks. Default: disabled.")
+@click.option(
+    "--notifications-file",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="File of notification endpoints. It is read again every 30 seconds. Default: no notifications.",
+)
 @click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")
 @click.option(
     "--lease-duration",
@@ -85,6 +90,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
     health_address: str,
     metrics_address: str,
     webhook_address: str,
+    notifications_file: Path | None,
     log_level: str,
     lease_duration: float,
     shards: int,
@@ -107,6 +113,7 @@ def manager(  # noqa: PLR0913 - one parameter per option
         health=health_address,
         metrics=metrics_address,
         webhook=webhook_address,
+        notifications=notifications_file,
         lease=build_lease_timing(lease_duration),
         scheduling=options,
         devices=devices,

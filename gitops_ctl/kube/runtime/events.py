@@ -69,7 +69,10 @@ class _UpdateSeries:
 
 
 class EventRecorder:
-    """Queues and sends the Events of one process. `counts` tracks emitted, repeated, dropped and failed Events."""
+    """Queues and sends the Events of one process. `counts` tracks emitted, repeated, dropped and failed Events.
+
+    `on_emit` is called with the object, the reason and the note of each Event, also of one that is dropped.
+    """
 
     def __init__(
         self,
@@ -81,6 +84,7 @@ class EventRecorder:
     ) -> None:
         """`instance` identifies the process, such as by its pod name. `require_leader` raises if it may not write."""
         self.counts: Counter[str] = Counter()
+        self.on_emit: Callable[[JsonObject, str, str], object] = lambda _obj, _reason, _note: None
         self._client = client
         self._clock: Clock = client.clock
         self._controller = controller
@@ -112,6 +116,7 @@ class EventRecorder:
             action: the operation, in CamelCase.
             note: the human-readable message; truncated to 1,000 characters and 1,024 bytes.
         """
+        self.on_emit(regarding, reason, note)
         now_s = self._clock.boot_s()
         note_digest = digest_bytes(note.encode(errors="replace"))
         key = (get_str(regarding, "metadata", "uid") or _object_key(regarding), reason, action, note_digest)

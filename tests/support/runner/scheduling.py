@@ -43,6 +43,7 @@ TURNS = {
     "target_harness": "tests/cluster/test_cni_with_worker.py tests/cluster/test_cni_worker_requests.py "
     "tests/cluster/test_cni_worker_observation.py",
     "managed": "tests/cluster/test_guarantee_05_sockets.py tests/cluster/test_guarantee_09_secrets_stay_secret.py "
+    "tests/cluster/test_notifications.py "
     "tests/cluster/test_rbac_manager.py tests/cluster/test_rbac_process.py tests/cluster/test_shards.py",
 }
 """Fixtures that one test at a time may have, whichever worker it runs on, and the files that ask for them."""

@@ -1,0 +1,87 @@
+"""The few fields of any kind's status that metrics and notifications need, small enough to cache for a whole fleet."""
+
+from dataclasses import dataclass
+from sys import intern
+from typing import Final
+
+from gitops_ctl.core.conditions import Condition, Status, get_condition
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
+
+_STATUSES: Final[dict[str, Status]] = {"True": "True", "False": "False"}
+_CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ObjectSummary:
+    """The state of one object. Times are RFC 3339, and a field is empty for the kinds that do not have it.
+
+    Attributes:
+        ready_since: when the status of Ready last changed, or else when the object was created.
+        changed_at: the same for any condition.
+        accepted_at: when a GitSource accepted its revision.
+        checked_at: when the device or network controller was last read.
+        repaired_at: when drift on the device was last repaired.
+        refused_commit: the oldest rejected commit of a GitSource.
+        consent_holds: the objects that a Sync holds for lack of a consent, each with its message.
+        url: the pull request of a Proposal.
+    """
+
+    uid: str = ""
+    phase: str = ""
+    is_suspended: bool = False
+    conditions: tuple[Condition, ...] = ()
+    ready_since: str = ""
+    changed_at: str = ""
+    accepted_at: str = ""
+    checked_at: str = ""
+    repaired_at: str = ""
+    refused_commit: str = ""
+    consent_holds: tuple[tuple[str, str], ...] = ()
+    url: str = ""
+
+    @property
+    def ready(self) -> Condition:
+        """The Ready condition."""
+        return self.get_condition("Ready")
+
+    def get_condition(self, kind: str) -> Condition:
+        """Return a condition. A missing one is Unknown."""
+        return next((item for item in self.conditions if item.type == kind), None) or Condition(kind, "Unknown", "")
+
+
+NO_SUMMARY: Final = ObjectSummary()
+
+
+def summarize(obj: JsonObject) -> ObjectSummary:
+    """Summarize a live object."""
+    status, created = get_object(obj, "status"), get_str(obj, "metadata", "creationTimestamp")
+    conditions = get_objects(status, "conditions")
+    repairs = (
+        get_str(write, "at")
+        for write in get_objects(status, "history")
+        if (write.get("trigger"), write.get("result")) == ("Drift", "Applied")
+    )
+    return ObjectSummary(
+        uid=get_str(obj, "metadata", "uid"),
+        phase=intern(get_str(status, "phase")),
+        is_suspended=get_bool(obj, "spec", "suspend") or get_str(obj, "spec", "driftPolicy") == "pause",
+        conditions=tuple(map(_parse_condition, conditions)),
+        ready_since=get_str(get_condition(status, "Ready") or EMPTY, "lastTransitionTime") or created,
+        changed_at=max((get_str(item, "lastTransitionTime") for item in conditions), default=created),
+        accepted_at=get_str(status, "accepted", "at"),
+        checked_at=get_str(status, "lastDeviceCheck") or get_str(status, "lastControllerCheck"),
+        repaired_at=next(repairs, ""),
+        refused_commit=get_str(status, "rejected", "commit"),
+        consent_holds=tuple(
+            (get_str(item, "object"), get_str(item, "message"))
+            for item in get_objects(status, "held")
+            if get_str(item, "reason") in _CONSENT_HOLDS
+        ),
+        url=get_str(status, "url"),
+    )
+
+
+def _parse_condition(obj: JsonObject) -> Condition:
+    """Types and reasons are interned, because a whole fleet shares a few."""
+    kind, reason, message = (get_str(obj, name) for name in ("type", "reason", "message"))
+    return Condition(intern(kind), _STATUSES.get(get_str(obj, "status"), "Unknown"), intern(reason), message)

@@ -1,0 +1,1 @@
+"""Notifications: tell people through webhooks and chat services when the system needs them."""

@@ -1,0 +1,73 @@
+"""Immutable values of notifications."""
+
+import enum
+from dataclasses import dataclass
+from datetime import datetime
+
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.ids import NamespacedName
+
+
+class Topic(enum.StrEnum):
+    """Why a person is needed, most urgent first."""
+
+    ROLLOUT_FAILED = "RolloutFailed"
+    COMMIT_REFUSED = "CommitRefused"
+    APPROVAL_WAITING = "ApprovalWaiting"
+    DRIFT = "Drift"
+    TEST = "Test"
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """Something about one object that needs a person.
+
+    Attributes:
+        instance: tells it from other problems with this topic and reason, such as by a commit.
+        url: a page on which to act.
+    """
+
+    topic: Topic
+    reason: str
+    message: str
+    instance: str = ""
+    url: str = ""
+
+    @property
+    def identity(self) -> tuple[str, str, str]:
+        """What stays the same while only the wording changes."""
+        return self.topic.value, self.reason, self.instance
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """The object that has a problem."""
+
+    api_version: str
+    kind: str
+    key: NamespacedName
+    uid: str
+
+
+@dataclass(frozen=True, slots=True)
+class Notification:
+    """A problem, and when it was noticed."""
+
+    subject: Subject
+    problem: Problem
+    time: datetime
+
+    @property
+    def fingerprint(self) -> str:
+        """The same for the same problem, also across managers."""
+        return shorten_digest([self.subject.uid, *self.problem.identity])
+
+    @property
+    def id(self) -> str:
+        """The same for each attempt to deliver this notification."""
+        return shorten_digest([self.fingerprint, self.time.isoformat()])
+
+
+def shorten_digest(parts: list[str]) -> str:
+    """Return 32 hex digits that identify `parts`."""
+    return digest(parts)[-32:]

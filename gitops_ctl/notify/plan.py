@@ -1,0 +1,87 @@
+"""Decide from an object's status what needs a person. Notifications and the attention metric both use this."""
+
+from collections.abc import Callable, Iterator, Mapping
+from datetime import datetime, timedelta
+from typing import Final
+
+from gitops_ctl.api.summary import ObjectSummary
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.notify.model import Problem, Topic
+
+CATCH_UP: Final = timedelta(minutes=10)
+"""A manager announces the problems that an object already has if they are this young: they may not have been sent."""
+
+
+def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
+    """Return what needs a person now. A suspended object needs nobody."""
+    return () if summary.is_suspended else tuple(_RULES[kind](summary))
+
+
+def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime) -> list[Problem]:
+    """Return the problems to announce after a change. `old` is None for an object that this manager first sees."""
+    if old is None:
+        return list(list_problems(kind, new)) if new.changed_at >= to_rfc3339(now - CATCH_UP) else []
+    known = {problem.identity for problem in list_problems(kind, old)}
+    problems = [problem for problem in list_problems(kind, new) if problem.identity not in known]
+    if new.repaired_at > old.repaired_at:
+        problems.append(Problem(Topic.DRIFT, "DriftRepaired", "the device differed from Git and was repaired"))
+    return problems
+
+
+def plan_for_event(kind: str, *, reason: str, note: str) -> Problem | None:
+    """Return the problem in an Event. Drift that a Sync repairs at once never shows in its status."""
+    return Problem(Topic.DRIFT, "DriftRepaired", note, note) if (kind, reason) == ("Sync", "Drifted") else None
+
+
+def _check_source(source: ObjectSummary) -> Iterator[Problem]:
+    verified = source.get_condition("Verified")
+    if verified.status == "False":
+        yield Problem(Topic.COMMIT_REFUSED, verified.reason, verified.message, source.refused_commit)
+
+
+def _check_sync(sync: ObjectSummary) -> Iterator[Problem]:
+    for kind, topic in (("PruneBlocked", Topic.APPROVAL_WAITING), ("Drifted", Topic.DRIFT)):
+        if (condition := sync.get_condition(kind)).status == "True":
+            # The message names the objects, and for a prune their digest.
+            yield Problem(topic, condition.reason, condition.message, condition.message)
+    if sync.consent_holds:
+        message = format_list([f"{name}: {text}" for name, text in sync.consent_holds])
+        yield Problem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
+
+
+def _check_proposal(proposal: ObjectSummary) -> Iterator[Problem]:
+    if proposal.phase == "Open":
+        yield Problem(Topic.APPROVAL_WAITING, "ProposalOpen", proposal.ready.message, proposal.url, proposal.url)
+
+
+def _check_config(config: ObjectSummary) -> Iterator[Problem]:
+    ready = config.ready
+    if config.phase == "Drifted":
+        yield Problem(Topic.DRIFT, ready.reason, ready.message)
+    elif ready.reason == "ConsentRequired":
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message)
+    elif ready.reason == "ApplyFailed" or (
+        config.phase == "Failed" and config.get_condition("Stalled").status == "True"
+    ):
+        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+
+
+def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
+    ready, resume = rollout.ready, rollout.get_condition("CanaryResumeRequired")
+    if rollout.phase == "Failed":
+        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+    elif rollout.phase == "AwaitingApproval":
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message)
+    elif rollout.phase == "Paused" and resume.status == "True":
+        yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+
+
+_RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[Problem]]]] = {
+    "GitSource": _check_source,
+    "Sync": _check_sync,
+    "Proposal": _check_proposal,
+    "IOSXEConfig": _check_config,
+    "NetworkControllerConfig": _check_config,
+    "IOSXESoftwareRollout": _check_rollout,
+}

@@ -1,0 +1,110 @@
+"""The child process that sends one message.
+
+It reads a request from stdin, and writes `{}` or `{"problem": ...}` to stdout. A problem is made of our own words,
+status codes and names of exception types only, because libraries and servers quote the URL.
+"""
+
+import json
+import logging
+import os
+import re
+import ssl
+import sys
+from contextlib import redirect_stdout
+from pathlib import Path
+from typing import Final
+
+import httpx2
+
+from gitops_ctl import __version__
+from gitops_ctl.core.errors import GitopsError, caused_by
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.proxy import ALWAYS_DIRECT, build_proxy_error, find_proxy, get_variable
+from gitops_ctl.core.sandbox.limits import die_with_parent
+from gitops_ctl.core.system.core_dumps import forbid_core_dumps
+
+_STATUS_IN_LOG: Final = re.compile(r"\berror[=:] ?(\d{3})\b")
+_SECONDS: Final = re.compile(r"[0-9]{1,6}")
+
+
+def main() -> None:
+    """Serve one request."""
+    die_with_parent()
+    forbid_core_dumps()
+    request: JsonObject = json.load(sys.stdin.buffer)
+    for name in ("SSL_CERT_FILE", "SSL_CERT_DIR"):
+        os.environ.pop(name, None)  # they hide the system CAs from every child
+    os.environ.update({name: str(value) for name, value in get_object(request, "environment").items()})
+    try:
+        with redirect_stdout(sys.stderr):
+            response = _send_chat(request) if "chat" in request else _post_webhook(request)
+    except GitopsError as error:
+        response = {"problem": f"{error.subject}: {error.message}".removeprefix(": ")}
+    except Exception as error:  # noqa: BLE001 - its text may quote the URL
+        response = {"problem": f"the request failed ({type(error).__name__})"}
+    json.dump(response, sys.stdout)
+
+
+def _post_webhook(request: JsonObject) -> JsonObject:
+    """Redirects are not followed, and the body of the response is not read."""
+    url = httpx2.URL(get_str(request, "webhook"))
+    proxy = find_proxy(url.scheme, url.host, url.port or (443 if url.scheme == "https" else 80), environment=os.environ)
+    context = ssl.create_default_context(cadata=get_str(request, "ca").encode("ascii", "ignore").decode() or None)
+    headers = {"Content-Type": "application/json", "User-Agent": f"gitops-ctl/{__version__}"}
+    headers.update({name: str(value) for name, value in get_object(request, "headers").items()})
+    try:
+        with (
+            # The parent has the deadline.
+            httpx2.Client(verify=context, proxy=proxy.url if proxy else None, trust_env=False, timeout=None) as client,
+            client.stream("POST", url, content=get_str(request, "body").encode(), headers=headers) as response,
+        ):
+            if response.is_success:
+                return {}
+            wait = response.headers.get("retry-after", "")
+            retry_after_s = int(wait) if _SECONDS.fullmatch(wait) else 0
+            return {"problem": f"HTTP status {response.status_code}", "retryAfter": retry_after_s}
+    except (httpx2.ConnectError, httpx2.ProxyError) as error:
+        if caused_by(error, ssl.SSLCertVerificationError):
+            return {"problem": "its certificate is not trusted; set ca"}
+        if proxy is not None:
+            raise build_proxy_error(proxy, server="it", response=str(error)) from None
+        return {"problem": "no connection"}
+
+
+class _StatusCollector(logging.Handler):
+    """Takes the HTTP status from Apprise's log, the only place that has it."""
+
+    status = ""
+
+    def emit(self, record: logging.LogRecord) -> None:
+        if match := _STATUS_IN_LOG.search(record.getMessage()):
+            self.status = match[1]
+
+
+def _send_chat(request: JsonObject) -> JsonObject:
+    import apprise  # noqa: PLC0415 - a webhook does not need it
+
+    _configure_requests(get_str(request, "ca"))
+    collector = _StatusCollector(logging.WARNING)
+    logging.getLogger("apprise").addHandler(collector)
+    services = apprise.Apprise(asset=apprise.AppriseAsset(app_id="gitops-ctl", image_url_mask="", image_url_logo=""))
+    if not services.add(get_str(request, "chat")):
+        return {"problem": "chat is not a valid Apprise URL"}
+    if services.notify(get_str(request, "body"), body_format="text", notify_type=apprise.NotifyType.WARNING):
+        return {}
+    return {"problem": f"HTTP status {collector.status}" if collector.status else "no connection, or it was refused"}
+
+
+def _configure_requests(ca: str) -> None:
+    """Give the HTTP library of Apprise the CAs and the direct hosts that a webhook has."""
+    os.environ["no_proxy"] = ",".join([*ALWAYS_DIRECT, *get_variable(os.environ, "NO_PROXY").replace(",", " ").split()])
+    if "*" in os.environ["no_proxy"].split(","):
+        os.environ["no_proxy"] = "*"
+    if ca:
+        Path("ca.pem").write_text(ca, encoding="utf-8")
+    if bundle := "ca.pem" if ca else ssl.get_default_verify_paths().cafile:
+        os.environ["REQUESTS_CA_BUNDLE"] = bundle
+
+
+if __name__ == "__main__":
+    main()
