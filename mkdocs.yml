@@ -47,6 +47,8 @@ nav:
           - howto/migrate.md
           - howto/rights.md
           - howto/operate.md
+          - howto/monitoring.md
+          - howto/notifications.md
           - howto/shards.md
       - Commits and consent:
           - howto/refused-commit.md

@@ -36,6 +36,8 @@ _ORDER = (
     "ValidatingAdmissionPolicyBinding",
     "Service",
     "Deployment",
+    "ServiceMonitor",
+    "PrometheusRule",
 )
 
 

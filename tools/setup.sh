@@ -42,6 +42,7 @@ if [ "$MODE" = test-tools ]; then
     need ssh-keygen openssh-client openssh-clients openssh-keygen openssh
     need sshd openssh-server openssh-server openssh-server openssh
     need gcc "gcc libc6-dev" "gcc glibc-devel" build-base gcc
+    need promtool prometheus golang-github-prometheus prometheus prometheus
     need npm npm npm npm node
 fi
 if [ -n "$missing" ]; then

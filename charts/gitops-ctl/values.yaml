@@ -124,6 +124,38 @@ webhook:
   enabled: false
   port: 80
 
+notifications:
+  # A Secret in the release namespace whose key `notifications.yaml` lists webhooks and chat services.
+  secretName: ""
+
+monitoring:
+  # A headless Service for the metrics of the managers. `serviceMonitor` implies it.
+  service:
+    enabled: false
+  # These two need the Prometheus Operator. Set `labels` to those that your Prometheus selects.
+  serviceMonitor:
+    enabled: false
+    # At most 1m, because the rules look back two minutes.
+    interval: 30s
+    labels: {}
+  rules:
+    enabled: false
+    labels: {}
+    # Names of alerts in monitoring/rules.yaml to leave out.
+    disabled: []
+  # A ConfigMap for Grafana's dashboard sidecar. Without `labels`, it gets grafana_dashboard: "1".
+  dashboard:
+    enabled: false
+    labels: {}
+
+# An HTTP proxy for the manager's requests to Git servers, forges and notification endpoints.
+proxy:
+  # http://host:port. For a proxy with a login, name a Secret whose key `url` is http://user:password@host:port instead.
+  url: ""
+  secretName: ""
+  # Hosts, domains and networks to reach directly, in addition to .svc and .cluster.local.
+  noProxy: []
+
 logLevel: info
 
 render:

@@ -69,6 +69,9 @@ spec:
             {{- range (.Values.render | default dict).allowedNetworks }}
             - --render-source-allow={{ . }}
             {{- end }}
+            {{- if include "gitops-ctl.notificationsSecret" . }}
+            - --notifications-file=/notifications/notifications.yaml
+            {{- end }}
             - --worker-namespace={{ .Values.scheduling.workerNamespace }}
             {{- range $name, $value := .Values.scheduling.options }}
             {{- if kindIs "bool" $value }}
@@ -123,6 +126,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.uid
+            {{- include "gitops-ctl.proxyEnv" . | nindent 12 }}
           ports:
             - name: metrics
               containerPort: 8080
@@ -167,6 +171,11 @@ spec:
               mountPath: /cache
             - name: tmp
               mountPath: /tmp
+            {{- if include "gitops-ctl.notificationsSecret" . }}
+            - name: notifications
+              mountPath: /notifications
+              readOnly: true
+            {{- end }}
       volumes:
         - name: cache
           emptyDir:
@@ -174,6 +183,13 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 256Mi
+        {{- with include "gitops-ctl.notificationsSecret" . }}
+        - name: notifications
+          secret:
+            secretName: {{ . | quote }}
+            # A missing Secret is reported, and does not keep the manager from starting.
+            optional: true
+        {{- end }}
       {{- with .Values.nodeSelector }}
       nodeSelector:
         {{- toYaml . | nindent 8 }}
