@@ -84,6 +84,7 @@ nav:
       - Talos and Cilium:
           - howto/cluster-worker.md
           - howto/cilium-values.md
+          - howto/cilium-helm-job.md
       - Scheduling:
           - howto/topology-sources.md
           - howto/change-topology.md

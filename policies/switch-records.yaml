@@ -51,9 +51,11 @@ spec:
         : request.resource.resource == 'talosmachines' ? ['observedGeneration', 'rebootPaths', 'conditions']
         : ['observedGeneration', 'lock', 'conditions']
     - name: ofWorkerInCni
-      expression: "request.resource.resource == 'talosclusters' ? ['observedMode', 'observedAt'] : []"
+      expression: "request.resource.resource == 'talosclusters' ? ['observedMode', 'observedAt', 'helm'] : []"
     - name: ofManagerInCni
-      expression: "request.resource.resource == 'talosclusters' ? ['kubeProxy', 'consumedConsent', 'inheritedConsent', 'drift'] : []"
+      expression: >-
+        request.resource.resource == 'talosclusters'
+        ? ['kubeProxy', 'consumedConsent', 'inheritedConsent', 'drift', 'authorizedHelmHash'] : []
     - name: changedOfWorker
       expression: >-
         variables.ofWorker.filter(name, (name in variables.status) != (name in variables.oldStatus) ||

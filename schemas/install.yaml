@@ -2526,6 +2526,10 @@ spec:
       type: string
       jsonPath: .spec.cni.handover
       priority: 1
+    - name: Helm
+      type: string
+      jsonPath: .status.cni.helm.reason
+      priority: 1
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type=="Ready")].message
@@ -2601,12 +2605,68 @@ spec:
                     type: string
                   handover:
                     default: disabled
-                    description: 'How the CNI is deployed: `git` for an application in Git, `disabled` for a Talos inline
-                      manifest.'
+                    description: 'How the CNI is deployed: as a Talos inline manifest (`disabled`), an application in `git`,
+                      or by a `helmJob`.'
                     enum:
                     - disabled
                     - git
+                    - helmJob
                     type: string
+                  helm:
+                    description: 'The Job that deploys Cilium. Required with `handover: helmJob`, and allowed only with it.'
+                    properties:
+                      image:
+                        description: Image with Helm 4 and `/bin/sh`, pinned by digest.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^[a-z0-9][-A-Za-z0-9._:/]*@sha256:[0-9a-f]{64}$
+                        type: string
+                      serviceAccountName:
+                        description: ServiceAccount of the Job, in kube-system of the target cluster. It must be able to install
+                          the chart.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      repository:
+                        default: https://helm.cilium.io
+                        description: The https:// or oci:// repository that has the chart `cilium`.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^(https|oci)://[^\x00-\x20\x7f?#@]+$
+                        type: string
+                      version:
+                        description: Exact version of the chart, 1.14 or newer.
+                        maxLength: 64
+                        minLength: 5
+                        pattern: ^[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}(-[0-9A-Za-z.-]+)?$
+                        type: string
+                      digest:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Digest of the chart's manifest in an oci:// repository. Helm rejects any other content.
+                      releaseName:
+                        default: cilium
+                        description: Name of the Helm release in kube-system.
+                        maxLength: 53
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      values:
+                        x-kubernetes-preserve-unknown-fields: true
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        description: All Helm values of the release, except for the kube-proxy mode. They are not secret.
+                    required:
+                    - image
+                    - serviceAccountName
+                    - version
+                    type: object
+                    x-kubernetes-validations:
+                    - message: digest needs an oci:// repository
+                      rule: '!has(self.digest) || (has(self.repository) && self.repository.startsWith(''oci://''))'
                   values:
                     description: 'Location of Cilium''s Helm values in Git. Allowed only with `handover: git`.'
                     properties:
@@ -2784,6 +2844,8 @@ spec:
                 x-kubernetes-validations:
                 - message: 'values are looked for with handover: git only'
                   rule: '!has(self.values) || (has(self.handover) && self.handover == ''git'')'
+                - message: 'set handover: helmJob and helm together'
+                  rule: has(self.helm) == (has(self.handover) && self.handover == 'helmJob')
                 default: {}
             required:
             - talosconfigSecretRef
@@ -2874,6 +2936,42 @@ spec:
                     required:
                     - reason
                     - since
+                    type: object
+                  authorizedHelmHash:
+                    maxLength: 71
+                    minLength: 71
+                    pattern: ^sha256:[0-9a-f]{64}$
+                    type: string
+                    description: Hash of `spec.cni.helm` as signed in Git. The worker creates a Job only if the live field
+                      has this hash.
+                  helm:
+                    description: State of Cilium's Helm release, as reported by the cluster worker.
+                    properties:
+                      reason:
+                        description: '`Applied` if the release is up to date; otherwise what it is waiting for, or why it
+                          failed.'
+                        maxLength: 64
+                        minLength: 1
+                        pattern: ^[A-Z][A-Za-z0-9]*$
+                        type: string
+                      message:
+                        description: Human-readable explanation of the reason.
+                        maxLength: 2000
+                        type: string
+                      job:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                        description: Name of the latest Job.
+                      appliedValuesHash:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Hash of the image, the chart and the effective values that were last applied.
+                    required:
+                    - reason
                     type: object
                 type: object
               lock:
@@ -3432,6 +3530,7 @@ spec:
                       - remove-kube-proxy
                       - restore-kube-proxy
                       - probe-service
+                      - run-helm-job
                       type: string
                     machine:
                       maxLength: 253
@@ -3532,7 +3631,7 @@ spec:
                       minLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
                       type: string
-                      description: Hash of the configuration that was applied.
+                      description: Hash of the configuration that was applied, or of the values of the Helm Job that was started.
                     warnings:
                       description: Warnings that Talos returned.
                       items:
@@ -3744,6 +3843,38 @@ spec:
                           type: string
                         maxItems: 20
                         type: array
+                      helmJobs:
+                        items:
+                          description: A Helm Job in kube-system of the target cluster.
+                          properties:
+                            name:
+                              description: Name of the Job. It is derived from `valuesHash`.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              type: string
+                            valuesHash:
+                              description: Hash of the image, the chart and the effective values.
+                              maxLength: 256
+                              type: string
+                            state:
+                              description: '`Running` lasts until no Pod of the Job can run any more.'
+                              enum:
+                              - Running
+                              - Succeeded
+                              - Failed
+                              type: string
+                            message:
+                              description: Why the Job failed.
+                              maxLength: 2000
+                              type: string
+                          required:
+                          - name
+                          - state
+                          type: object
+                        maxItems: 20
+                        type: array
+                        description: The Helm Jobs that deploy Cilium, running ones first. Omitted if there are none.
                     required:
                     - present
                     - mode
@@ -7052,12 +7183,14 @@ spec:
                         pattern: ^[0-9a-f]{64}$
                         type: string
                       imageFamily:
+                        description: 'Must equal the label operations.cisco.vk/image-family of every target.
+
+
+                          With `targets.device`, the value `unspecified` accepts any family.'
                         maxLength: 63
                         minLength: 1
                         pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
                         type: string
-                        description: Must equal the label operations.cisco.vk/image-family of every target. Optional only
-                          with `targets.device`.
                       sources:
                         description: Download locations. Exactly one must have no device selector.
                         items:
@@ -7166,6 +7299,7 @@ spec:
                         x-kubernetes-list-type: map
                     required:
                     - sha256
+                    - imageFamily
                     - sources
                     type: object
                     x-kubernetes-validations:
@@ -7230,6 +7364,7 @@ spec:
                     - message: notBefore must not be later than notAfter
                       rule: '!has(self.notBefore) || !has(self.notAfter) || timestamp(self.notBefore) <= timestamp(self.notAfter)'
                   canaries:
+                    description: The devices to upgrade first, for each cohort.
                     items:
                       description: The devices of one cohort that are upgraded first.
                       properties:
@@ -7260,8 +7395,6 @@ spec:
                     x-kubernetes-list-map-keys:
                     - name
                     x-kubernetes-list-type: map
-                    description: The devices to upgrade first, for each cohort. Required, except that `targets.device` allows
-                      none.
                   pauseAfterCanary:
                     default: true
                     description: Pause when the canaries are healthy, until a user resumes the rollout.
@@ -7450,12 +7583,12 @@ spec:
                 - targets
                 - image
                 - targetVersion
+                - canaries
                 type: object
                 x-kubernetes-validations:
-                - message: give exactly one of canaries and targets.device
-                  rule: has(self.canaries) != has(self.targets.device)
-                - message: image.imageFamily is required
-                  rule: has(self.image.imageFamily) || has(self.targets.device)
+                - message: with targets.device, that device is the only canary, of the cohort unspecified
+                  rule: '!has(self.targets.device) || (self.canaries.size() == 1 && self.canaries[0].name == ''unspecified''
+                    && self.canaries[0].devices == [self.targets.device])'
               approval:
                 description: Approval to run exactly the published plan. Immutable once set.
                 properties:
@@ -14005,10 +14138,10 @@ spec:
       ''clocks'', ''requests'', ''baseline'', ''machines'', ''conditions'', ''pullRequest''] : request.resource.resource ==
       ''talosmachines'' ? [''observedGeneration'', ''rebootPaths'', ''conditions''] : [''observedGeneration'', ''lock'', ''conditions'']'
   - name: ofWorkerInCni
-    expression: 'request.resource.resource == ''talosclusters'' ? [''observedMode'', ''observedAt''] : []'
+    expression: 'request.resource.resource == ''talosclusters'' ? [''observedMode'', ''observedAt'', ''helm''] : []'
   - name: ofManagerInCni
     expression: 'request.resource.resource == ''talosclusters'' ? [''kubeProxy'', ''consumedConsent'', ''inheritedConsent'',
-      ''drift''] : []'
+      ''drift'', ''authorizedHelmHash''] : []'
   - name: changedOfWorker
     expression: "variables.ofWorker.filter(name, (name in variables.status) != (name in variables.oldStatus) ||\n  (name in
       variables.status && variables.status[name] != variables.oldStatus[name])) +\nvariables.ofWorkerInCni.filter(name, (name

@@ -42,6 +42,8 @@ _HOST: Final = r"[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\.[A-Za-z0-9]([-A-Za-z0-
 _IPV6: Final = r"[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*"
 HOST_AND_PORT: Final = rf"^({_HOST}(:{_PORT})?|\[{_IPV6}\](:{_PORT})?|{_IPV6})$"
 IMAGE_TEMPLATE: Final = r"^[a-z0-9]([-A-Za-z0-9._:/@]|\{version\})*$"
+PINNED_IMAGE: Final = r"^[a-z0-9][-A-Za-z0-9._:/]*@sha256:[0-9a-f]{64}$"
+EXACT_VERSION: Final = r"^[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}(-[0-9A-Za-z.-]+)?$"
 _BOUND: Final = r"(\^|~|=|!=|<=?|>=?)? ?v?[0-9]+(\.([0-9]+|[xX*])){0,2}(-[0-9A-Za-z.-]+)?"
 VERSION_RANGE: Final = rf"^(\*|{_BOUND}((,| ) ?{_BOUND})*( ?\|\| ?{_BOUND}((,| ) ?{_BOUND})*)*)$"
 OBJECT_ID: Final = r"^([0-9a-f]{40}|[0-9a-f]{64})$"
@@ -115,6 +117,8 @@ MESSAGES: Final[Mapping[str, str]] = {
     KIND_AND_GROUP: "must be <Kind>.<group>, or <Kind> of the core group",
     HOST_AND_PORT: "must be an IP address or a host name, with an optional port",
     IMAGE_TEMPLATE: "must be an image reference; {version} is replaced by the Kubernetes version",
+    PINNED_IMAGE: "must be an image reference that ends with @sha256: and its digest",
+    EXACT_VERSION: "must be an exact version such as 1.18.2",
     VERSION_RANGE: "must be a range of versions such as >=1.19.0 <1.19.5 || 1.20.x",
     OBJECT_ID: "must be a full Git object ID of 40 or 64 lower-case hex digits",
     STEP: "must be <mode>/<number>-<name>",

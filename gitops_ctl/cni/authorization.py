@@ -4,12 +4,14 @@ from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH
 from gitops_ctl.cni.decode import parse_cluster
+from gitops_ctl.cni.helm.spec import parse_helm_spec
 from gitops_ctl.cni.model import Cluster, ClusterAuthorization, ConsentCommit, OperationControls
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.trust.attribution.declared import DeclarationReader, ReadDocuments, get_hold_message, parse_owner
+from gitops_ctl.trust.changes.kind_verbs import CILIUM_HELM
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 __all__ = ["CONSENT", "AuthorizationReader", "ReadDocuments", "build_authorization", "parse_owner"]
@@ -54,7 +56,15 @@ def build_authorization(
         source=revision.source.name,
         file=document.file if not document.base else "",
         held=held,
+        helm=_hash_authorized_helm(document, revision=revision),
+        helm_void_reason=revision.provenance.get_void_reason(document.place, CILIUM_HELM),
     )
+
+
+def _hash_authorized_helm(document: Document, *, revision: AcceptedRevision) -> str:
+    """Return the hash of `spec.cni.helm` if it was introduced with the verb `install`, or an empty string."""
+    helm, introduced = parse_helm_spec(document.tree), revision.provenance.get(document.place, CILIUM_HELM)
+    return helm.hash if helm is not None and introduced is not None and introduced.verb == "install" else ""
 
 
 def _authorized_controls(

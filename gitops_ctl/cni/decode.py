@@ -9,6 +9,7 @@ from datetime import datetime
 from typing import TypeVar
 
 from gitops_ctl.api.names import ANNOTATION_CONFIRM_SWITCH, ANNOTATION_HOLD, ANNOTATION_INTRODUCED_COMMIT
+from gitops_ctl.cni.helm.spec import parse_helm_spec
 from gitops_ctl.cni.model import (
     Action,
     Baseline,
@@ -36,6 +37,7 @@ from gitops_ctl.cni.model import (
 from gitops_ctl.cni.observed import (
     ClusterObservation,
     Gate,
+    HelmJob,
     ObservedCilium,
     ObservedKubeProxy,
     ObservedMachine,
@@ -56,7 +58,7 @@ W = TypeVar("W", Mode, Phase, Action, RequestResult, MachinePhase)
 def parse_cluster(obj: JsonObject) -> Cluster:
     """Parse a TalosCluster."""
     cni = get_object(obj, "spec", "cni")
-    values = get_object(cni, "values")
+    values, report = get_object(cni, "values"), get_object(obj, "status", "cni", "helm")
     return Cluster(
         key=NamespacedName.from_object(obj),
         uid=get_str(obj, "metadata", "uid"),
@@ -76,6 +78,8 @@ def parse_cluster(obj: JsonObject) -> Cluster:
         cleanup=get_bool(cni, "consentCleanup", default=True),
         controls=parse_controls(get_object(cni, "operation")),
         deleted=bool(get_str(obj, "metadata", "deletionTimestamp")),
+        helm=parse_helm_spec(obj),
+        helm_report=StatusMessage(get_str(report, "reason"), get_str(report, "message")) if report else None,
     )
 
 
@@ -94,6 +98,7 @@ def parse_cluster_record(status: JsonObject) -> ClusterRecord:
         if lock
         else None,
         inherited=get_str(cni, "inheritedConsent") if "inheritedConsent" in cni else None,
+        authorized_helm=get_str(cni, "authorizedHelmHash"),
     )
 
 
@@ -167,7 +172,7 @@ def parse_observation(obj: JsonObject) -> ClusterObservation | None:
         at=at,
         request=get_str(obj, "request"),
         cilium=_parse_cilium(get_object(obj, "cilium")) if "cilium" in obj else None,
-        proxy=_parse_kube_proxy(get_object(obj, "kubeProxy")) if "kubeProxy" in obj else None,
+        proxy=parse_kube_proxy(get_object(obj, "kubeProxy")) if "kubeProxy" in obj else None,
         machines={get_str(item, "name"): _parse_observed_machine(item) for item in get_objects(obj, "machines")},
         service=_parse_service(get_object(obj, "service")) if "service" in obj else None,
         kubernetes_version=get_str(obj, "kubernetesVersion"),
@@ -201,10 +206,15 @@ def _parse_cilium(obj: JsonObject) -> ObservedCilium:
         service_host=get_str(obj, "serviceHost"),
         service_port=get_str(obj, "servicePort"),
         dependent_features=_strings(get_list(obj, "dependentFeatures")),
+        helm_jobs=tuple(
+            HelmJob(*(get_str(item, name) for name in ("name", "valuesHash", "state", "message")))
+            for item in get_objects(obj, "helmJobs")
+        ),
     )
 
 
-def _parse_kube_proxy(obj: JsonObject) -> ObservedKubeProxy:
+def parse_kube_proxy(obj: JsonObject) -> ObservedKubeProxy:
+    """Parse `status.observed.kubeProxy`."""
     return ObservedKubeProxy(
         present=get_bool(obj, "present"),
         roll_out=_parse_roll_out(obj, "rollOut"),

@@ -142,6 +142,16 @@ def resume_hint(cluster: Cluster, handled: int) -> str:
     return f"to retry this step, set spec.cni.operation.resume: {value} in Git"
 
 
+def describe_changes(operation: Operation) -> str:
+    """Describe what an operation leaves behind if it ends before it has set the mode."""
+    if not operation.helm_claims:
+        return "nothing was changed"
+    return (
+        f"no machine was changed, but the Helm Job for Cilium is not undone; migrate to {operation.target.other} to "
+        "change Cilium back"
+    )
+
+
 def describe_cancel_ignored(target: Mode) -> str:
     """Describe why `cancel` is ignored, and how to go back."""
     return (

@@ -9,12 +9,16 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Final, Literal
 
+from gitops_ctl.cni.helm.spec import HelmSpec
 from gitops_ctl.cni.observed import ClusterObservation, PendingChange
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 
 KIND: Final = "cni"
 """The `spec.kind` of the TalosOperations that this package handles."""
+
+AWAIT_CNI: Final = "await-cni"
+"""The name, without direction and number, of the step in which Cilium is changed."""
 
 
 class Mode(enum.StrEnum):
@@ -61,6 +65,7 @@ class Action(enum.StrEnum):
     REMOVE = "remove-kube-proxy"
     RESTORE = "restore-kube-proxy"
     PROBE = "probe-service"
+    HELM = "run-helm-job"
 
     @property
     def is_effect(self) -> bool:
@@ -224,8 +229,13 @@ class Operation:
 
     @property
     def has_started(self) -> bool:
-        """True if the operation has reached the machines, according to either the reconciler or the worker."""
+        """True if the operation may have changed something, according to either the reconciler or the worker."""
         return bool(self.state.progress or self.claims)
+
+    @property
+    def helm_claims(self) -> frozenset[str]:
+        """The claims of requests for a Helm Job."""
+        return frozenset(claim for claim in self.claims if f"-{AWAIT_CNI}/" in claim)
 
 
 @dataclass(frozen=True, slots=True)
@@ -270,6 +280,7 @@ class ClusterRecord:
     """The reconciler's part of a TalosCluster's status.
 
     `lock` may belong to an operation of any kind. See `cni.plan.start` for `inherited`.
+    `authorized_helm` is the hash of the `spec.cni.helm` that the worker may deploy.
     """
 
     mode: Mode | None = None
@@ -277,6 +288,7 @@ class ClusterRecord:
     drift: Drift | None = None
     lock: Lock | None = None
     inherited: str | None = None
+    authorized_helm: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -284,6 +296,7 @@ class Cluster:
     """A TalosCluster.
 
     `consent` is the live annotation, which is valid only if provenance confirms it. `locator` is `spec.cni.values`.
+    `helm_report` is what the worker last reported about the Helm release.
     """
 
     key: NamespacedName
@@ -301,6 +314,8 @@ class Cluster:
     cleanup: bool = True
     controls: OperationControls = OperationControls()
     deleted: bool = False
+    helm: HelmSpec | None = None
+    helm_report: StatusMessage | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -339,6 +354,7 @@ class ClusterAuthorization:
         controls: only those that were introduced with the verb `control`.
         source, file: the location of the object in Git; `file` is empty if it cannot be edited.
         held: why the Sync holds the object; empty if it does not.
+        helm: the hash of `spec.cni.helm` if it was introduced with the verb `install`; else see `helm_void_reason`.
     """
 
     revision: str = ""
@@ -351,6 +367,8 @@ class ClusterAuthorization:
     source: str = ""
     file: str = ""
     held: str = ""
+    helm: str = ""
+    helm_void_reason: str = ""
 
 
 def parse_request_number(request_id: str) -> int:

@@ -34,6 +34,16 @@ class Override:
 
 
 @dataclass(frozen=True, slots=True)
+class HelmJob:
+    """A Job that deploys Cilium. `state` is Running, Succeeded or Failed."""
+
+    name: str
+    values_hash: str
+    state: str
+    message: str = ""
+
+
+@dataclass(frozen=True, slots=True)
 class ObservedCilium:
     """Cilium as observed by the worker. `value` is None if the key is missing, other fields if their object is.
 
@@ -58,6 +68,12 @@ class ObservedCilium:
     service_host: str = ""
     service_port: str = ""
     dependent_features: tuple[str, ...] = ()
+    helm_jobs: tuple[HelmJob, ...] = ()
+
+    @property
+    def running_job(self) -> str:
+        """The name of a Helm Job that may still change Cilium; empty if there is none."""
+        return next((job.name for job in self.helm_jobs if job.state == "Running"), "")
 
 
 @dataclass(frozen=True, slots=True)

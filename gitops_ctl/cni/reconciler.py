@@ -184,6 +184,8 @@ class TalosClusterReconciler:
 
     async def _locate_values(self, cluster: Cluster, operations: tuple[Operation, ...]) -> ValuesStatus:
         """Locate the Cilium values, but only while an operation is waiting for them to change."""
+        if cluster.helm is not None:
+            return UNKNOWN_LOCATION  # nobody is asked to change them
         for operation in operations:
             if operation.state.phase is Phase.AWAITING and operation.observed is not None:
                 location = await self._deps.proposals.locate_values(cluster, operation, operation.observed)
@@ -230,7 +232,9 @@ class TalosClusterReconciler:
             None,
         )
         generation = get_int(snapshot.obj, "metadata", "generation")
-        ready = build_ready_condition(cluster, problem=problem, running=running)
+        ready = build_ready_condition(
+            cluster, problem=problem, running=running, authorization=snapshot.inputs.authorization
+        )
         conditions = merge_conditions(
             get_object(snapshot.obj, "status"), desired=[ready], generation=generation, now=snapshot.now
         )

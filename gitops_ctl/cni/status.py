@@ -9,9 +9,11 @@ from datetime import datetime
 
 from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY, ANNOTATION_INTRODUCED_COMMIT, ICHOR_API_VERSION
 from gitops_ctl.api.talos.kinds import WORKER_FIELDS
+from gitops_ctl.cni.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.cni.model import (
     KIND,
     Cluster,
+    ClusterAuthorization,
     ClusterRecord,
     ConsentCommit,
     MachineProgress,
@@ -21,6 +23,7 @@ from gitops_ctl.cni.model import (
     WorkerRequest,
 )
 from gitops_ctl.cni.observed import Problem
+from gitops_ctl.cni.plan.start import check_helm_authorized
 from gitops_ctl.core.conditions import MESSAGE_LIMIT, Condition, Status, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.core.timestamps import to_rfc3339
@@ -107,6 +110,8 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
         cni["consumedConsent"] = {"commit": used.commit, "target": used.target.value, "operationUID": used.uid}
     if record.inherited is not None:
         cni["inheritedConsent"] = record.inherited
+    if record.authorized_helm:
+        cni["authorizedHelmHash"] = record.authorized_helm
     if record.drift is not None:
         drift = record.drift
         message = truncate(drift.message, limit=MESSAGE_LIMIT)
@@ -123,8 +128,10 @@ def build_cluster_status(record: ClusterRecord) -> dict[str, JsonValue]:
     return status
 
 
-def build_ready_condition(cluster: Cluster, *, problem: Problem | None, running: Operation | None) -> Condition:
-    """Return a cluster's Ready condition, which reports a problem, drift or the running migration."""
+def build_ready_condition(
+    cluster: Cluster, *, problem: Problem | None, running: Operation | None, authorization: ClusterAuthorization
+) -> Condition:
+    """Return a cluster's Ready condition: a problem, drift, the running migration or the state of the Helm Job."""
     drift = cluster.record.drift
     if problem is not None:
         return Condition("Ready", "False", problem.reason, problem.message)
@@ -135,6 +142,11 @@ def build_ready_condition(cluster: Cluster, *, problem: Problem | None, running:
         if running.state.phase is Phase.PAUSED:
             message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
         return Condition("Ready", "True", "SwitchRunning", message)
+    if (unauthorized := check_helm_authorized(cluster, authorization)) is not None:
+        return Condition("Ready", "False", unauthorized.reason, unauthorized.message)
+    report = cluster.helm_report if cluster.helm is not None else None
+    if report is not None and report.reason != APPLIED:
+        return Condition("Ready", _status(report.reason in IN_PROGRESS), report.reason, report.message)
     return Condition("Ready", "True", "Observed")
 
 

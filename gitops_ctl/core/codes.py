@@ -146,6 +146,9 @@ class ErrorCode(enum.Enum):
     SHARD_CHANGED = ErrorSpec(2200, "shard-changed", "ShardChanged", "no action needed: the manager of the new shard continues")
     SOURCE_NOT_FOLLOWED = ErrorSpec(2201, "source-not-followed", "SourceNotFollowed", "make the accepted commit fetchable for every replica of the manager")
 
+    # 219x: the Cilium Helm Job
+    HELM_VALUES_REFUSED = ErrorSpec(2190, "helm-values-refused", "HelmValuesRefused", "remove or correct the value that the message names")
+
     # 30xx: Git transport
     URL_REFUSED = ErrorSpec(3001, "url-refused", "UrlRefused", "use https://host/path or ssh://user@host/path")
     AUTHENTICATION_FAILED = ErrorSpec(3002, "authentication-failed", "AuthenticationFailed", "correct the credentials Secret")

@@ -49,6 +49,10 @@ spec:
       type: string
       jsonPath: .spec.cni.handover
       priority: 1
+    - name: Helm
+      type: string
+      jsonPath: .status.cni.helm.reason
+      priority: 1
     - name: Message
       type: string
       jsonPath: .status.conditions[?(@.type=="Ready")].message
@@ -124,12 +128,68 @@ spec:
                     type: string
                   handover:
                     default: disabled
-                    description: 'How the CNI is deployed: `git` for an application in Git, `disabled` for a Talos inline
-                      manifest.'
+                    description: 'How the CNI is deployed: as a Talos inline manifest (`disabled`), an application in `git`,
+                      or by a `helmJob`.'
                     enum:
                     - disabled
                     - git
+                    - helmJob
                     type: string
+                  helm:
+                    description: 'The Job that deploys Cilium. Required with `handover: helmJob`, and allowed only with it.'
+                    properties:
+                      image:
+                        description: Image with Helm 4 and `/bin/sh`, pinned by digest.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^[a-z0-9][-A-Za-z0-9._:/]*@sha256:[0-9a-f]{64}$
+                        type: string
+                      serviceAccountName:
+                        description: ServiceAccount of the Job, in kube-system of the target cluster. It must be able to install
+                          the chart.
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                      repository:
+                        default: https://helm.cilium.io
+                        description: The https:// or oci:// repository that has the chart `cilium`.
+                        maxLength: 512
+                        minLength: 1
+                        pattern: ^(https|oci)://[^\x00-\x20\x7f?#@]+$
+                        type: string
+                      version:
+                        description: Exact version of the chart, 1.14 or newer.
+                        maxLength: 64
+                        minLength: 5
+                        pattern: ^[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}(-[0-9A-Za-z.-]+)?$
+                        type: string
+                      digest:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Digest of the chart's manifest in an oci:// repository. Helm rejects any other content.
+                      releaseName:
+                        default: cilium
+                        description: Name of the Helm release in kube-system.
+                        maxLength: 53
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        type: string
+                      values:
+                        x-kubernetes-preserve-unknown-fields: true
+                        type: object
+                        x-kubernetes-map-type: atomic
+                        description: All Helm values of the release, except for the kube-proxy mode. They are not secret.
+                    required:
+                    - image
+                    - serviceAccountName
+                    - version
+                    type: object
+                    x-kubernetes-validations:
+                    - message: digest needs an oci:// repository
+                      rule: '!has(self.digest) || (has(self.repository) && self.repository.startsWith(''oci://''))'
                   values:
                     description: 'Location of Cilium''s Helm values in Git. Allowed only with `handover: git`.'
                     properties:
@@ -307,6 +367,8 @@ spec:
                 x-kubernetes-validations:
                 - message: 'values are looked for with handover: git only'
                   rule: '!has(self.values) || (has(self.handover) && self.handover == ''git'')'
+                - message: 'set handover: helmJob and helm together'
+                  rule: has(self.helm) == (has(self.handover) && self.handover == 'helmJob')
                 default: {}
             required:
             - talosconfigSecretRef
@@ -397,6 +459,42 @@ spec:
                     required:
                     - reason
                     - since
+                    type: object
+                  authorizedHelmHash:
+                    maxLength: 71
+                    minLength: 71
+                    pattern: ^sha256:[0-9a-f]{64}$
+                    type: string
+                    description: Hash of `spec.cni.helm` as signed in Git. The worker creates a Job only if the live field
+                      has this hash.
+                  helm:
+                    description: State of Cilium's Helm release, as reported by the cluster worker.
+                    properties:
+                      reason:
+                        description: '`Applied` if the release is up to date; otherwise what it is waiting for, or why it
+                          failed.'
+                        maxLength: 64
+                        minLength: 1
+                        pattern: ^[A-Z][A-Za-z0-9]*$
+                        type: string
+                      message:
+                        description: Human-readable explanation of the reason.
+                        maxLength: 2000
+                        type: string
+                      job:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                        type: string
+                        description: Name of the latest Job.
+                      appliedValuesHash:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Hash of the image, the chart and the effective values that were last applied.
+                    required:
+                    - reason
                     type: object
                 type: object
               lock:

@@ -208,6 +208,7 @@ spec:
                       - remove-kube-proxy
                       - restore-kube-proxy
                       - probe-service
+                      - run-helm-job
                       type: string
                     machine:
                       maxLength: 253
@@ -308,7 +309,7 @@ spec:
                       minLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
                       type: string
-                      description: Hash of the configuration that was applied.
+                      description: Hash of the configuration that was applied, or of the values of the Helm Job that was started.
                     warnings:
                       description: Warnings that Talos returned.
                       items:
@@ -520,6 +521,38 @@ spec:
                           type: string
                         maxItems: 20
                         type: array
+                      helmJobs:
+                        items:
+                          description: A Helm Job in kube-system of the target cluster.
+                          properties:
+                            name:
+                              description: Name of the Job. It is derived from `valuesHash`.
+                              maxLength: 253
+                              minLength: 1
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              type: string
+                            valuesHash:
+                              description: Hash of the image, the chart and the effective values.
+                              maxLength: 256
+                              type: string
+                            state:
+                              description: '`Running` lasts until no Pod of the Job can run any more.'
+                              enum:
+                              - Running
+                              - Succeeded
+                              - Failed
+                              type: string
+                            message:
+                              description: Why the Job failed.
+                              maxLength: 2000
+                              type: string
+                          required:
+                          - name
+                          - state
+                          type: object
+                        maxItems: 20
+                        type: array
+                        description: The Helm Jobs that deploy Cilium, running ones first. Omitted if there are none.
                     required:
                     - present
                     - mode

@@ -9,8 +9,11 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.cni.helm.job import MODE_CHANGED_EXIT, observe_jobs
+from gitops_ctl.cni.worker.observe.target_cluster import JOBS
 from gitops_ctl.local.simulators.target_cluster import CONTROL_PLANES, WORKERS
 from tests.support.cluster.control_plane import ControlPlaneHandle
+from tests.support.cni.helm_pods import HelmHarness, helm_harness
 from tests.support.cni.target_cluster import (
     APPS,
     BINDING,
@@ -30,7 +33,7 @@ from tests.support.cni.target_cluster import (
 from tests.support.sync.harness import until
 from tests.support.talos.configs import KEY, SECRET
 
-__all__ = ["kwok", "peers", "target_harness", "target_plane"]
+__all__ = ["helm_harness", "kwok", "peers", "target_harness", "target_plane"]
 pytestmark = [pytest.mark.cluster, pytest.mark.slow]
 
 PLURALS = ("talosclusters", "talosmachines", "talosoperations")
@@ -311,3 +314,46 @@ async def assert_no_secret(harness: TargetHarness) -> None:
         assert text
         for secret in (SECRET, KEY, "client-key-data", "PRIVATE KEY"):
             assert secret not in text
+
+
+async def test_real_helm_changes_the_mode_only_in_the_job_of_a_migration(helm_harness: HelmHarness) -> None:
+    helm, harness = helm_harness, helm_harness.target
+    await helm.authorize({"debug": {"enabled": True}, "podAnnotations": {"note": "$(HOME) `x` 'é' $$"}})
+    harness.start_worker()
+    result = await helm.run_pod()
+    assert result.code == 0, result.output
+    first = await helm.wait_until_applied()
+    config = await helm.read_config()
+    assert (config["kube-proxy-replacement"], config["debug"]) == ("false", "true"), "the spec says replaced"
+
+    await harness.begin(phase="AwaitingCNIChange")
+    request = {"id": f"replaced/2-await-cni/{CLUSTER}#1", "action": "run-helm-job", "mode": "replaced"}
+    await harness.ask(request)
+    receipt = await harness.receipt(request["id"])
+    result = await helm.run_pod()
+    assert (receipt["result"], result.code) == ("Done", 0), (receipt, result.output)
+    [switch] = await helm.list_jobs()
+    cilium = (await harness.observed(2, step="2-await-cni"))["cilium"]
+    assert (cilium["value"], cilium["serviceHost"], cilium["servicePort"]) == ("true", "localhost", "7445")
+    assert [job["valuesHash"] for job in cilium["helmJobs"]] == [receipt["hashApplied"]]
+
+    await harness.end()
+    await helm.write_status({"lock": None})
+    assert (await helm.wait_until_applied())["metadata"]["uid"] == switch["metadata"]["uid"]
+
+    # A worker that stalled before the migration creates its Job only now.
+    harness.workers[0].kill()
+    template = {
+        **first["spec"]["template"],
+        "metadata": {"annotations": first["spec"]["template"]["metadata"]["annotations"]},
+    }
+    spec = {**{name: value for name, value in first["spec"].items() if name != "selector"}, "template": template}
+    late = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": first["metadata"]["name"]}, "spec": spec}
+    await harness.admin.create(JOBS, late)
+    assert (await helm.run_pod()).code == MODE_CHANGED_EXIT
+
+    async def has_failed() -> bool:
+        return sorted(job.state for job in observe_jobs(await helm.list_jobs())) == ["Failed", "Succeeded"]
+
+    await until(has_failed, what="the Job fails without a retry", timeout_s=60)
+    assert (await helm.read_config())["kube-proxy-replacement"] == "true"

@@ -164,3 +164,11 @@ def test_the_demo_of_the_migration_is_told_on_one_api_server_too(tmp_path: Path)
     assert demo.process.wait(700) == 0, demo.told[-6000:]
     assert "All steps passed." in demo.told
     assert not processes_of(str(tmp_path))
+
+
+@pytest.mark.soak
+def test_helm_jobs_migrate_both_ways_from_signed_commits(tmp_path: Path) -> None:
+    with kept_demo(tmp_path, "--helm-job", name="cni") as demo:
+        demo.until_over(timeout_s=700)
+    modes = [f"live kube-proxy-replacement is {value}" for value in ("false", "false", "true", "true")]
+    assert_printed(demo.told, ("REVISION: 1", *modes, "REVISION: 4", "All steps passed."))

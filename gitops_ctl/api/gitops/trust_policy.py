@@ -35,6 +35,7 @@ RuleVerb = Literal[
     "management-change",
     "prune",
     "apps",
+    "install",
 ]
 """Verbs that a rule can grant. `propose` is not listed, because only proposers have it."""
 
@@ -56,10 +57,13 @@ ConsentVerb = Literal[
     "unconfirmed",
     "prune",
     "apps",
+    "install",
 ]
 """Verbs that a Consent can be given for."""
 
-ForgeVerb = Literal["trust", "policy", "approve", "activate", "recover", "consent", "mass-removal", "management-change"]
+ForgeVerb = Literal[
+    "trust", "policy", "approve", "activate", "recover", "consent", "mass-removal", "management-change", "install"
+]
 """Verbs that a forge merge may carry only if `merges.allowVerbs` lists them."""
 
 KindRef = Annotated[str, Field(min_length=1, max_length=317, pattern=patterns.KIND_AND_GROUP)]
@@ -220,7 +224,7 @@ class Merges(StrictModel):
     """Number of approving reviews that a merge needs."""
     reviewer_roles: Annotated[tuple[DnsLabel, ...], Field(max_length=100)] = ()
     """If set, only reviews by members of these roles count."""
-    allow_verbs: Annotated[tuple[ForgeVerb, ...], Field(max_length=8)] = ()
+    allow_verbs: Annotated[tuple[ForgeVerb, ...], Field(max_length=9)] = ()
     """Sensitive verbs that a forge merge may carry. Unlisted ones need a personally signed commit."""
     allow_squash: bool = False
     """Accept a squash that the forge signed, also from a merge queue, if its reviewers may make every change in it."""

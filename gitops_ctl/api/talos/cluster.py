@@ -11,6 +11,7 @@ from gitops_ctl.api.fields import (
     UNIQUE,
     Conditions,
     Count,
+    Digest,
     DirectoryPath,
     DnsLabel,
     DnsName,
@@ -24,6 +25,7 @@ from gitops_ctl.api.fields import (
 )
 from gitops_ctl.api.names import ICHOR_GROUP
 from gitops_ctl.api.talos.fields import Contract, LiveMode, Message, Mode, ObjectIdText, Reason
+from gitops_ctl.api.talos.helm import CiliumHelm, HelmStatus
 
 Shape = Literal["auto", "A", "B", "C", "D", "E", "F", "G", "H", "I", "J"]
 DEFAULT_PROXY_IMAGE = "registry.k8s.io/kube-proxy:v{version}"
@@ -101,8 +103,10 @@ class ClusterCni(Model):
     """
     preset: Literal["cilium", "custom"] = "cilium"
     """The cluster's CNI. Only `cilium` can be observed, and therefore migrated."""
-    handover: Literal["disabled", "git"] = "disabled"
-    """How the CNI is deployed: `git` for an application in Git, `disabled` for a Talos inline manifest."""
+    handover: Literal["disabled", "git", "helmJob"] = "disabled"
+    """How the CNI is deployed: as a Talos inline manifest (`disabled`), an application in `git`, or by a `helmJob`."""
+    helm: CiliumHelm | None = None
+    """The Job that deploys Cilium. Required with `handover: helmJob`, and allowed only with it."""
     values: ValuesLocator | None = None
     """Location of Cilium's Helm values in Git. Allowed only with `handover: git`."""
     proxy_image: Annotated[str, Field(min_length=1, max_length=512, pattern=patterns.IMAGE_TEMPLATE)] = (
@@ -131,6 +135,13 @@ class ClusterCni(Model):
     )
     def _values_need_git(self) -> bool:
         return self.values is None or self.handover == "git"
+
+    @rule(
+        "has(self.helm) == (has(self.handover) && self.handover == 'helmJob')",
+        message="set handover: helmJob and helm together",
+    )
+    def _helm_needs_helm_job(self) -> bool:
+        return (self.helm is not None) == (self.handover == "helmJob")
 
 
 class TalosClusterSpec(Model):
@@ -187,6 +198,9 @@ class ClusterCniStatus(Model):
     That consent starts no operation.
     """
     drift: CniDrift | None = None
+    authorized_helm_hash: Digest | None = None
+    """Hash of `spec.cni.helm` as signed in Git. The worker creates a Job only if the live field has this hash."""
+    helm: HelmStatus | None = None
 
 
 class Lock(Model):
@@ -234,6 +248,7 @@ class TalosCluster(Model):
             AGE,
             Column("Drift", ".status.cni.drift.reason", priority=1),
             Column("Handover", ".spec.cni.handover", priority=1),
+            Column("Helm", ".status.cni.helm.reason", priority=1),
             condition_column("Message", "Ready", "message", priority=1),
         ),
     )

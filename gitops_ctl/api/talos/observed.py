@@ -22,6 +22,7 @@ from gitops_ctl.api.talos.fields import (
     Version,
     WorkerProblem,
 )
+from gitops_ctl.api.talos.helm import HelmJobObservation
 
 Names = Annotated[tuple[Annotated[str, Field(min_length=1, max_length=253)], ...], Field(max_length=20)]
 Port = Annotated[int, Field(ge=1, le=65535)]
@@ -92,6 +93,8 @@ class CiliumObservation(Model):
     """KUBERNETES_SERVICE_PORT of the agents. Omitted if it is not set."""
     dependent_features: Names = ()
     """Helm values of the enabled features that require kube-proxy replacement."""
+    helm_jobs: Annotated[tuple[HelmJobObservation, ...], Field(max_length=20)] | None = None
+    """The Helm Jobs that deploy Cilium, running ones first. Omitted if there are none."""
 
 
 class ProxyObservation(Model):

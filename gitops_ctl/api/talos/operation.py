@@ -47,7 +47,7 @@ Phase = Literal[
     "Succeeded",
     "Cancelled",
 ]
-Action = Literal["observe", "apply-mode", "remove-kube-proxy", "restore-kube-proxy", "probe-service"]
+Action = Literal["observe", "apply-mode", "remove-kube-proxy", "restore-kube-proxy", "probe-service", "run-helm-job"]
 MachineStateName = Literal["Pending", "Preparing", "Applying", "Verifying", "Done", "OnHold", "Failed"]
 
 WORKER_FIELDS: Final = ("claims", "receipts", "observed", "removed", "restored")
@@ -129,7 +129,7 @@ class OperationReceipt(Model):
     message: Message = ""
     """Human-readable explanation of the result."""
     hash_applied: Digest | None = None
-    """Hash of the configuration that was applied."""
+    """Hash of the configuration that was applied, or of the values of the Helm Job that was started."""
     warnings: Annotated[tuple[Message, ...], Field(max_length=20)] = ()
     """Warnings that Talos returned."""
 

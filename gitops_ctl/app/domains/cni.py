@@ -4,6 +4,7 @@ from functools import cache
 
 from gitops_ctl.api.names import ICHOR_GROUP
 from gitops_ctl.cni.validation.annotations import check_annotations
+from gitops_ctl.cni.validation.helm import check_helm
 from gitops_ctl.cni.validation.holds import TALOS_CLUSTER, check_consent, check_migration_in_progress
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.documents.rules.document_rules import register_check
@@ -14,6 +15,7 @@ from gitops_ctl.documents.rules.holds import register_hold
 def register() -> None:
     """Register the rules, once per process."""
     register_check(TALOS_CLUSTER, check_annotations)
+    register_check(TALOS_CLUSTER, check_helm)
     register_check(GroupKind(ICHOR_GROUP, "TalosMachine"), check_annotations)
     register_hold(TALOS_CLUSTER, check_migration_in_progress)
     register_hold(TALOS_CLUSTER, check_consent)

@@ -9,6 +9,7 @@ import click
 from gitops_ctl.cli.demo.campus.environment import start_campus
 from gitops_ctl.cli.demo.campus.scenario import CampusScenario
 from gitops_ctl.cli.demo.cni.environment import start_cni
+from gitops_ctl.cli.demo.cni.helm_job import HelmJobScenario, start_helm_demo
 from gitops_ctl.cli.demo.cni.scenario import MigrationScenario
 from gitops_ctl.cli.demo.lab.environment import start_lab
 from gitops_ctl.cli.demo.lab.scenario import LabScenario
@@ -59,17 +60,15 @@ def lab(*, keep: bool) -> None:
 @demo.command()
 @_keep
 @click.option("--separate", is_flag=True, help="Give the migrated cluster its own API server.")
-def cni(*, keep: bool, separate: bool) -> None:
+@click.option("--helm-job", is_flag=True, help="Change Cilium with a Helm Job instead of pull requests.")
+def cni(*, keep: bool, separate: bool, helm_job: bool) -> None:
     """Migrate a Talos cluster from kube-proxy to Cilium and back.
 
     The Cilium values are changed through pull requests. Kubernetes and Gitea are real; nodes and machines are
     simulated.
     """
-    asyncio.run(
-        run_demo(
-            "demo cni", partial(start_cni, separate=separate), MigrationScenario, keep=keep, write_line=_write_line
-        )
-    )
+    start, scenario = (start_helm_demo, HelmJobScenario) if helm_job else (start_cni, MigrationScenario)
+    asyncio.run(run_demo("demo cni", partial(start, separate=separate), scenario, keep=keep, write_line=_write_line))
 
 
 @demo.command()

@@ -63,6 +63,8 @@ def _find_cilium_problems(cilium: ObservedCilium, target: Mode, baseline: Baseli
     if not is_configured_for(cilium, target):
         yield f"live kube-proxy-replacement is {format_live_value(cilium)}"
         return
+    if cilium.running_job:
+        yield f"the Helm Job {cilium.running_job} is running"
     if cilium.agents is None:
         yield "there is no DaemonSet kube-system/cilium"
     elif not cilium.agents.is_complete:

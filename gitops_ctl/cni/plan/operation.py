@@ -95,6 +95,9 @@ def plan(inputs: MigrationInputs) -> MigrationDecision:
         return MigrationDecision()
     if (inherited := detect_inherited_consent(cluster, inputs.authorization)) is not None:
         return MigrationDecision(record=replace(cluster.record, inherited=inherited))
+    is_known = bool(inputs.authorization.revision or inputs.authorization.unavailable_reason)
+    if is_known and inputs.authorization.helm != cluster.record.authorized_helm:
+        return MigrationDecision(record=replace(cluster.record, authorized_helm=inputs.authorization.helm))
     controls = inputs.authorization.controls
     if lock.is_stale(cluster, operations, break_lock=controls.break_lock):
         return MigrationDecision(record=replace(cluster.record, lock=None))
@@ -252,26 +255,31 @@ def _check_cancellation(inputs: MigrationInputs, operation: Operation) -> Operat
     if not _may_cancel(inputs, operation):
         return None
     if controls.cancel:
-        status = StatusMessage("Cancelled", "cancelled by a signed commit; nothing was changed")
+        status = StatusMessage("Cancelled", f"cancelled by a signed commit; {messages.describe_changes(operation)}")
         return _finish(replace(state, controls=controls), Phase.CANCELLED, status)
     return _check_target_changed(inputs, operation)
 
 
 def _check_target_changed(inputs: MigrationInputs, operation: Operation) -> OperationState | None:
-    """Cancel an operation that has changed nothing once the cluster or the accepted revision has another mode.
+    """Cancel an operation that has changed no machine once the cluster or the accepted revision has another mode.
 
     The revision alone is enough, because a change back without a new consent is held and never reaches the cluster.
     """
     for mode, suffix in ((inputs.cluster.mode, ""), (inputs.authorization.mode, " in the accepted revision")):
         if mode is not None and mode is not operation.target:
-            status = StatusMessage("TargetChanged", f"spec.cni.kubeProxy is now {mode}{suffix}; nothing was changed")
+            status = StatusMessage(
+                "TargetChanged", f"spec.cni.kubeProxy is now {mode}{suffix}; {messages.describe_changes(operation)}"
+            )
             return _finish(operation.state, Phase.CANCELLED, status)
     return None
 
 
 def _may_cancel(inputs: MigrationInputs, operation: Operation) -> bool:
-    """Return True if this operation has not set the cluster's mode yet."""
-    if operation.has_started:
+    """Return True if this operation has not set the cluster's mode yet.
+
+    A Helm Job before that point is like a merged pull request: Cilium and kube-proxy then run side by side.
+    """
+    if operation.state.progress or operation.claims - operation.helm_claims:
         return False
     since = steps_since_mode(operation)
     return since < 0 or (since == 0 and inputs.cluster.record.mode is not operation.target)

@@ -48,7 +48,7 @@ def run_preflight_checks(
     elif (blocked := check_features(cluster, observed)) is not None:
         problems.append(blocked)
     problems += _check_contract(cluster, machines, observed)
-    problems += _check_denied_versions(cluster, observed)
+    problems += check_denied_versions(cluster, observed)
     return list(dict.fromkeys(problems))
 
 
@@ -57,7 +57,9 @@ def check_features(cluster: Cluster, observed: ClusterObservation) -> Problem | 
     cilium = observed.cilium
     if cilium is None or not is_configured_for(cilium, Mode.REPLACED):
         return None
-    blocking = describe_blocking(cilium.dependent_features, ignored=cluster.ignored_features)
+    # A Helm Job replaces all values together with the mode, so the live ones do not matter.
+    features = cluster.helm.dependent_features if cluster.helm is not None else cilium.dependent_features
+    blocking = describe_blocking(features, ignored=cluster.ignored_features)
     remedy = "turn them off before kubeProxyReplacement is changed, or list them in spec.cni.ignoredFeatures"
     return Problem("FeatureNeedsReplacement", f"{blocking}; {remedy}") if blocking else None
 
@@ -222,8 +224,10 @@ def _check_contract(cluster: Cluster, machines: Sequence[Machine], observed: Clu
         yield Problem("ContractMismatch", f"the machines use different forms of configuration: {', '.join(forms)}")
 
 
-def _check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[Problem]:
+def check_denied_versions(cluster: Cluster, observed: ClusterObservation) -> Iterator[Problem]:
+    """Yield a problem for each denied version. With a Helm Job, the version that it deploys counts for Cilium."""
     cilium = observed.cilium.version if observed.cilium is not None else ""
+    cilium = cluster.helm.version if cluster.helm is not None else cilium
     talos = [(actual.version, name) for name, actual in sorted(observed.machines.items()) if actual.reachable]
     versions = {"cilium": [(cilium, "")], "kubernetes": [(observed.kubernetes_version, "")], "talos": talos}
     for entry in cluster.denied:

@@ -5,7 +5,8 @@ from typing import Final
 
 from gitops_ctl.cni.model import Mode, Operation, Phase
 from gitops_ctl.cni.plan.step import StepFunction
-from gitops_ctl.cni.plan.steps_cni import await_cni, preflight, verify_cni
+from gitops_ctl.cni.plan.steps_cni import preflight, verify_cni
+from gitops_ctl.cni.plan.steps_helm import change_cni
 from gitops_ctl.cni.plan.steps_machines import migrate_machines
 from gitops_ctl.cni.plan.steps_objects import (
     probe_service,
@@ -28,7 +29,7 @@ class Step:
 STEPS: Final[dict[Mode, tuple[Step, ...]]] = {
     Mode.REPLACED: (
         Step("replaced/1-preflight", Phase.PREFLIGHT, preflight),
-        Step("replaced/2-await-cni", Phase.AWAITING, await_cni),
+        Step("replaced/2-await-cni", Phase.AWAITING, change_cni),
         Step("replaced/3-verify-cni", Phase.VERIFYING, verify_cni),
         Step("replaced/4-set-mode", Phase.SWITCHING, None),
         Step("replaced/5-switch-machines", Phase.SWITCHING, migrate_machines),
@@ -40,7 +41,7 @@ STEPS: Final[dict[Mode, tuple[Step, ...]]] = {
         Step("enabled/2-set-mode", Phase.SWITCHING, None),
         Step("enabled/3-switch-machines", Phase.SWITCHING, migrate_machines),
         Step("enabled/4-verify-kube-proxy", Phase.VERIFYING, restore_kube_proxy),
-        Step("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(await_cni)),
+        Step("enabled/5-await-cni", Phase.AWAITING, require_kube_proxy(change_cni)),
         Step("enabled/6-verify-cni", Phase.VERIFYING, require_kube_proxy(verify_both)),
     ),
 }

@@ -10,6 +10,7 @@ Timestamps cannot decide this, because the time at which a commit was first seen
 
 from collections.abc import Iterable, Sequence
 
+from gitops_ctl.cni.helm.reasons import NOT_AUTHORIZED
 from gitops_ctl.cni.model import Cluster, ClusterAuthorization, ConsentCommit, ConsumedConsent, Operation, Phase
 from gitops_ctl.cni.observed import Problem
 
@@ -109,13 +110,29 @@ def check_consent_recorded(
     return ConsumedConsent(operation.consent, operation.target, operation.uid)
 
 
+def check_helm_authorized(cluster: Cluster, authorization: ClusterAuthorization) -> Problem | None:
+    """Return why the live `spec.cni.helm` must not be deployed, or None if it may be or does not exist."""
+    if cluster.helm is None or cluster.helm.hash == cluster.record.authorized_helm:
+        return None
+    if not authorization.revision:
+        cause = authorization.unavailable_reason or "no revision is accepted yet"
+    elif authorization.helm:
+        cause = f"it differs from the accepted revision {authorization.revision[:12]}"
+    else:
+        cause = authorization.helm_void_reason or (
+            "no signer with the verb install has introduced its current value since the pinned root; remove it, then "
+            "add it again in a later commit"
+        )
+    return Problem(NOT_AUTHORIZED, f"spec.cni.helm is not deployed: {cause}")
+
+
 def newest_operation(operations: Iterable[Operation]) -> Operation | None:
     """Return the most recently created operation."""
     return max(operations, key=lambda item: (item.created, item.key.name), default=None)
 
 
 def is_mode_reached(cluster: Cluster, operations: Sequence[Operation]) -> bool:
-    """Return True if a migration to the recorded mode succeeded and no later one has reached the machines."""
+    """Return True if a migration to the recorded mode succeeded and no later one has changed anything."""
     last = newest_operation(
         operation for operation in operations if operation.has_started or operation.state.phase is Phase.SUCCEEDED
     )

@@ -1,10 +1,13 @@
 """Read-only steps: the preflight, and waiting for the CNI's owner to reconfigure Cilium."""
 
 from gitops_ctl.cni import messages
+from gitops_ctl.cni.helm.job import DEADLINE_S
+from gitops_ctl.cni.helm.reasons import NOT_AUTHORIZED, RUNNING
 from gitops_ctl.cni.model import Mode, StatusMessage
 from gitops_ctl.cni.observed import ClusterObservation
 from gitops_ctl.cni.plan.mode import check_cilium, check_kube_proxy, is_configured_for
 from gitops_ctl.cni.plan.preflight import check_features, is_done_already, run_preflight_checks
+from gitops_ctl.cni.plan.start import check_helm_authorized
 from gitops_ctl.cni.plan.step import (
     AWAIT_S,
     VERIFY_S,
@@ -25,9 +28,14 @@ TRANSIENT_REASONS = frozenset({"MachineUnreachable", "RateLimited", "ReplyLost",
 
 REACHABLE_S = 120.0
 
+HELM_S = DEADLINE_S + 300.0
+"""How long a Helm Job may be observed as running. Kubernetes fails it earlier."""
+
 
 def preflight(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
     """Pause with all failed checks, or wait if all are transient. Finish early if there is nothing to do."""
+    if (waiting := wait_for_helm(inputs, observed)) is not None:
+        return waiting
     problems = run_preflight_checks(inputs.cluster, inputs.machines, observed, target=inputs.target)
     if problems:
         reason, message = problems[0].reason, messages.describe_problems(problems)
@@ -57,6 +65,22 @@ def await_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
         )
     expired = f"the CNI was not changed in time, {impact}; {message}"
     return wait_step(message, Timeout("await-cni", AWAIT_S, "CNIChangeTimeout", expired))
+
+
+def wait_for_helm(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome | None:
+    """Return a wait while a Helm Job is running or no new one would be allowed, or None."""
+    if observed.cilium is not None and observed.cilium.running_job:
+        message = f"the Helm Job kube-system/{observed.cilium.running_job} is running"
+        return wait_step(
+            message,
+            Timeout("helm-job", HELM_S, "HelmJobTimeout", f"{message}; check its Pod, or delete it"),
+            reason=RUNNING,
+        )
+    if (problem := check_helm_authorized(inputs.cluster, inputs.authorization)) is not None:
+        # The live object also differs from Git for a moment after every commit.
+        timeout = Timeout("helm-authorization", WORKER_S, NOT_AUTHORIZED, problem.message)
+        return wait_step(problem.message, timeout, reason=NOT_AUTHORIZED)
+    return None
 
 
 def verify_cni(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:

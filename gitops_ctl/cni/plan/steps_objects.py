@@ -35,7 +35,7 @@ def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepO
     request = inputs.state.request(Action.REMOVE)
     if (unreadable := wait_if_unreadable(observed)) is not None:
         return unreadable if request is None else replace(unreadable, requests=(request,))
-    if request is not None and (outcome := _wait_for_receipt(inputs, request)) is not None:
+    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
         return outcome
     if _has_unmigrated(inputs) or check_missing_machines(inputs) is not None:
         return StepOutcome(StepVerdict.BACK)
@@ -43,10 +43,10 @@ def remove_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepO
         held = check_holds([machine for machine in inputs.machines if machine.name not in _migrated_machines(inputs)])
         return pause_step(held.reason, held.message) if held is not None else pass_step()
     receipt = inputs.operation.receipts.get(request.id) if request is not None else None
-    if receipt is not None and (stop := _check_receipt(inputs, receipt, reason="KubeProxyNotRemoved")) is not None:
+    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRemoved")) is not None:
         return stop
     blocked = _check_removal(inputs, observed)
-    return blocked if blocked is not None else _request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
+    return blocked if blocked is not None else request_action(inputs, Action.REMOVE, "removing the kube-proxy objects")
 
 
 def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> StepOutcome:
@@ -56,15 +56,15 @@ def restore_kube_proxy(inputs: StepInputs, observed: ClusterObservation) -> Step
         return pass_step()
     timeout = _ready_timeout(observed, missing)
     request = inputs.state.request(Action.RESTORE)
-    if request is not None and (outcome := _wait_for_receipt(inputs, request)) is not None:
+    if request is not None and (outcome := wait_for_receipt(inputs, request)) is not None:
         # The worker waits for the manifests for as long as this step's timer runs.
         return replace(outcome, timeouts=(timeout,), status=replace(outcome.status, message="; ".join(missing)))
     if not _is_absent(observed):
         return wait_step("; ".join(missing), timeout)
     receipt = inputs.operation.receipts.get(request.id) if request is not None else None
-    if receipt is not None and (stop := _check_receipt(inputs, receipt, reason="KubeProxyNotRestored")) is not None:
+    if receipt is not None and (stop := check_receipt(inputs, receipt, reason="KubeProxyNotRestored")) is not None:
         return stop
-    return replace(_request_action(inputs, Action.RESTORE, "; ".join(missing)), timeouts=(timeout,))
+    return replace(request_action(inputs, Action.RESTORE, "; ".join(missing)), timeouts=(timeout,))
 
 
 def require_kube_proxy(step: StepFunction) -> StepFunction:
@@ -119,7 +119,7 @@ def _ready_timeout(observed: ClusterObservation, missing: tuple[str, ...]) -> Ti
     return Timeout(_VERIFY, VERIFY_S, "KubeProxyNotReady", messages.describe_both_dataplanes(observed, missing))
 
 
-def _wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome | None:
+def wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome | None:
     """Return the wait for a pending request, or None once an observation made after its receipt has arrived."""
     if request.id not in inputs.operation.receipts:
         message = f"waiting for the cluster worker to run {request.action}"
@@ -133,7 +133,7 @@ def _wait_for_receipt(inputs: StepInputs, request: WorkerRequest) -> StepOutcome
     return None
 
 
-def _check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
+def check_receipt(inputs: StepInputs, receipt: Receipt, *, reason: str) -> StepOutcome | None:
     """Return a pause if the work is not done despite a receipt. A first failure is retried under a new id."""
     if receipt.result is RequestResult.DONE:
         return pause_step(
@@ -176,7 +176,8 @@ def _wait_for_control_planes(inputs: StepInputs, observed: ClusterObservation) -
     return None
 
 
-def _request_action(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
+def request_action(inputs: StepInputs, action: Action, message: str) -> StepOutcome:
+    """Return a wait with a new request for the cluster as a whole."""
     request = new_request(inputs, action)
     timeout = worker_timeout(f"{request.id} is not claimed")
     return replace(wait_step(message, timeout), requests=(request,))

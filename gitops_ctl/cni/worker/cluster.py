@@ -14,10 +14,13 @@ import structlog
 
 from gitops_ctl.api.talos.observed import ServiceObservation
 from gitops_ctl.cni.decode import parse_operation
+from gitops_ctl.cni.helm.reasons import APPLIED, IN_PROGRESS
 from gitops_ctl.cni.model import Action, Mode, Operation, RequestResult, WorkerRequest
 from gitops_ctl.cni.worker.credentials import MountedCredentials
 from gitops_ctl.cni.worker.desired import DesiredMode, build_desired_mode, build_machine_observation
 from gitops_ctl.cni.worker.executor import ExecutorTimeouts, RequestExecutor
+from gitops_ctl.cni.worker.helm_plan import uses_helm
+from gitops_ctl.cni.worker.helm_release import HelmRelease
 from gitops_ctl.cni.worker.observe.cilium import live_mode
 from gitops_ctl.cni.worker.observe.machine import Connect, MachineSnapshot
 from gitops_ctl.cni.worker.observe.machine_watch import MachineWatch
@@ -41,6 +44,9 @@ from gitops_ctl.talos.model import Mode as TalosMode
 
 HOLD_S: Final = 3.0
 """How long a status write waits for the observations that fulfil a new request."""
+
+HELM_RETRY_S: Final = 60.0
+"""How often a Helm release that has failed or is blocked is checked again."""
 
 log = structlog.get_logger(__name__)
 
@@ -113,6 +119,9 @@ class ClusterRunner:
         self._target_snapshot: TargetSnapshot | None = None
         self._service: ServiceObservation | None = None
         self.target = TargetCluster(kubeconfig=self._kubeconfig, on_change=self._on_target_change, clock=self._clock)
+        self.helm = HelmRelease(key, own=deps.own, target=self.target, machines=self.snapshots)
+        self._helm_inputs: tuple[JsonObject | str | bool, ...] = ()
+        self._helm_reason = APPLIED
         self._target_task = PeriodicTask("target", self._observe_target, clock=self._clock, subject=str(key))
         self._probe_task = PeriodicTask("probe", self._probe, clock=self._clock, subject=str(key))
 
@@ -127,7 +136,7 @@ class ClusterRunner:
 
     async def run(self) -> None:
         """Run until stopped or cancelled."""
-        self._start("target", self._target_task.run(interval_s=self._interval_s))
+        self._start("target", self._target_task.run(interval_s=self._target_interval_s))
         try:
             while not (self._stopping and not self._executions):
                 self._triggered.clear()
@@ -192,6 +201,7 @@ class ClusterRunner:
         if self._caches.cluster(self.key) is None:
             return
         self._sync_watches()
+        self._sync_helm()
         operation = self._operation()
         try:
             if operation is not None:
@@ -225,6 +235,13 @@ class ClusterRunner:
         operation = self._operation()
         is_running = operation is not None and not operation.is_finished
         return self._deps.intervals.observe_s if is_running else self._deps.intervals.idle_s
+
+    def _target_interval_s(self) -> float:
+        if self._helm_reason == APPLIED:
+            return self._interval_s()
+        if self._helm_reason in IN_PROGRESS:
+            return self._deps.intervals.observe_s
+        return min(self._interval_s(), HELM_RETRY_S)
 
     def _next_reconcile_s(self) -> float:
         """Return the delay until the next reconcile, short enough that a rate-limited write is not delayed further."""
@@ -347,7 +364,8 @@ class ClusterRunner:
 
     async def _observe_target(self) -> None:
         self._sync_watches()
-        self._target_snapshot = await self.target.observe(nodes=self.nodes())
+        self._target_snapshot = await self.target.observe(nodes=self.nodes(), helm=uses_helm(self._cluster()))
+        await self._reconcile_helm()
         operation = self._operation()
         is_idle = operation is None or operation.is_finished
         if self._admin_kubeconfig and (is_idle or self._target_snapshot.problem is not None):
@@ -356,6 +374,31 @@ class ClusterRunner:
         else:
             self.target.watch()
         self.trigger()
+
+    # The Helm Job.
+
+    def _sync_helm(self) -> None:
+        """Observe the target now if something changed that decides about a Helm Job."""
+        cluster = self._cluster()
+        inputs = (
+            get_object(cluster, "spec", "cni", "helm"),
+            get_str(cluster, "status", "cni", "authorizedHelmHash"),
+            get_object(cluster, "status", "lock"),
+            self._has_observed_all(),
+        )
+        if uses_helm(cluster) and inputs != self._helm_inputs:
+            self._target_task.trigger()
+        self._helm_inputs = inputs
+
+    async def _reconcile_helm(self) -> None:
+        if not uses_helm(self._cluster()) or self._stopping or not self._has_observed_all():
+            self._helm_reason = APPLIED
+            return
+        try:
+            self._helm_reason = await self.helm.reconcile()
+        except GitopsError as error:
+            self._helm_reason = error.reason
+            log.warning("Helm release not reconciled", cluster=str(self.key), code=error.code.name, error=error.message)
 
     # The probe.
 

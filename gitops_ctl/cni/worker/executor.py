@@ -15,6 +15,8 @@ from gitops_ctl.cni.plan.mode import check_cilium
 from gitops_ctl.cni.plan.step import VERIFY_S
 from gitops_ctl.cni.worker.apply_config import ApplyAttempt, MachineUnavailable, apply_mode, read_back
 from gitops_ctl.cni.worker.desired import DesiredMode
+from gitops_ctl.cni.worker.helm_plan import uses_helm
+from gitops_ctl.cni.worker.helm_release import HelmRelease
 from gitops_ctl.cni.worker.observe.cilium import observe_cilium
 from gitops_ctl.cni.worker.observe.kube_proxy import KubeProxyState, read_kube_proxy, remove_objects, restore_objects
 from gitops_ctl.cni.worker.observe.kube_proxy_objects import ProxyObject, index_manifests
@@ -65,6 +67,7 @@ class ClusterAccess(Protocol):
     """Access to the machines and the target of one cluster."""
 
     target: TargetCluster
+    helm: HelmRelease
 
     @property
     def is_stopping(self) -> bool: ...
@@ -123,6 +126,8 @@ class RequestExecutor:
             await clock.sleep(self._timeouts.retry_s)
 
     async def _dispatch(self, request: WorkerRequest, operation: Operation) -> RequestOutcome:
+        if request.action is Action.HELM:  # it may precede the step that sets the mode, and has its own checks
+            return await self._access.helm.switch(request, operation, store=self._store)
         try:
             await self._require_allowed(request, operation)
         except PreconditionFailed as error:
@@ -156,6 +161,8 @@ class RequestExecutor:
                     )
             case Action.REMOVE:
                 return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, ""))
+            case Action.HELM:
+                return await self._access.helm.find_started(request)
             case _:
                 return await self._check_restored()
 
@@ -203,7 +210,8 @@ class RequestExecutor:
         return await self._wait_until_gone(RequestOutcome(RequestResult.UNKNOWN, "", removed=changed.objects))
 
     async def _require_cilium_ready(self, client: KubeClient, operation: Operation) -> None:
-        snapshot = await observe_target(client, nodes=self._access.nodes())
+        helm = uses_helm(await read_cluster(self._own, self._cluster))
+        snapshot = await observe_target(client, nodes=self._access.nodes(), helm=helm)
         cilium = observe_cilium(snapshot.cilium).to_dict() if snapshot.cilium is not None else {}
         observed = parse_observation({"at": to_rfc3339(self._own.clock.wall()), "cilium": cilium})
         if missing := check_cilium(observed, Mode.REPLACED, operation.state.baseline):

@@ -8,6 +8,7 @@ from typing import Final
 
 from gitops_ctl.api.names import FIELD_MANAGER_CNI_WORKER
 from gitops_ctl.api.talos.fields import LiveMode
+from gitops_ctl.api.talos.helm import HelmStatus
 from gitops_ctl.api.talos.machine import MachineObservation
 from gitops_ctl.cni.worker.observe.observation import is_same_observation
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
@@ -16,6 +17,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import TALOS_CLUSTER, TALOS_MACHINE, Resource
 
 _CACHE_TTL_S: Final = 300.0
+_HELM_MANAGER: Final = f"{FIELD_MANAGER_CNI_WORKER}-helm"
+"""A separate field manager, because the observed mode is applied at other times."""
 
 
 class ObservedStatusWriter:
@@ -46,12 +49,26 @@ class ObservedStatusWriter:
             status: JsonObject = {"cni": {"observedMode": mode, "observedAt": at}}
             await self._apply(TALOS_CLUSTER, obj, status, content={"mode": mode})
 
+    async def write_helm(self, obj: JsonObject, helm: HelmStatus | None) -> None:
+        """Write or remove `status.cni.helm` of a TalosCluster that was just read.
+
+        Raises:
+            GitopsError: the write failed.
+        """
+        new = helm.to_dict() if helm is not None else {}
+        if get_object(obj, "status", "cni", "helm") != new:
+            await self._send(TALOS_CLUSTER, obj, {"cni": {"helm": new}} if new else {}, manager=_HELM_MANAGER)
+
     async def _apply(self, resource: Resource, obj: JsonObject, status: JsonObject, *, content: JsonObject) -> None:
-        metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid")}
-        now_s = self._client.clock.boot_s()
-        at_s, last = self._last.get(metadata["uid"], (now_s, {}))
+        uid, now_s = get_str(obj, "metadata", "uid"), self._client.clock.boot_s()
+        at_s, last = self._last.get(uid, (now_s, {}))
         if now_s - at_s < _CACHE_TTL_S and is_same_observation(last, content):
             return
+        await self._send(resource, obj, status, manager=FIELD_MANAGER_CNI_WORKER)
+        self._last[uid] = (now_s, content)
+
+    async def _send(self, resource: Resource, obj: JsonObject, status: JsonObject, *, manager: str) -> None:
+        metadata = {name: get_str(obj, "metadata", name) for name in ("name", "namespace", "uid")}
         body: JsonObject = {
             "apiVersion": resource.gvk.api_version,
             "kind": resource.gvk.kind,
@@ -59,5 +76,4 @@ class ObservedStatusWriter:
             "status": status,
         }
         path = resource.path(metadata["namespace"], metadata["name"])
-        await self._client.apply(path, body, manager=FIELD_MANAGER_CNI_WORKER, subresource="status")
-        self._last[metadata["uid"]] = (now_s, content)
+        await self._client.apply(path, body, manager=manager, subresource="status")

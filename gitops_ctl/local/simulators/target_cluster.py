@@ -146,8 +146,8 @@ def _get_path(obj: JsonObject) -> str:
     return f"/{kinds[kind]}/namespaces/{_SYSTEM}/{kind.lower()}s/{metadata['name']}"
 
 
-def build_worker_rbac(user: str) -> tuple[JsonObject, ...]:
-    """Return the minimal RBAC objects for a cluster worker in its target cluster."""
+def build_worker_rbac(user: str, *, helm_account: str = "") -> tuple[JsonObject, ...]:
+    """Return the minimal RBAC objects for a cluster worker in its target cluster, with a Helm Job if it has an account."""
     everywhere = (
         _build_rule("", ["nodes"], "get"),
         _build_rule("", ["namespaces"], "get", names=[_SYSTEM]),
@@ -168,10 +168,14 @@ def build_worker_rbac(user: str) -> tuple[JsonObject, ...]:
         _build_rule("", ["serviceaccounts"], "create"),
         _build_rule("apps", ["daemonsets"], "create"),
     )
+    for_helm = (
+        _build_rule("batch", ["jobs"], "list", "create", "delete"),
+        _build_rule("", ["serviceaccounts"], "get", names=[helm_account]),
+    )
     in_default = (_build_rule("", ["services"], "get", names=["kubernetes"]),)
     return (
         *_build_grant("ClusterRole", "", everywhere, user=user),
-        *_build_grant("Role", _SYSTEM, in_system, user=user),
+        *_build_grant("Role", _SYSTEM, (*in_system, *for_helm) if helm_account else in_system, user=user),
         *_build_grant("Role", "default", in_default, user=user),
     )
 

@@ -104,6 +104,17 @@ _CONTROL_FIELDS: Final = ("resume", "cancel", "breakLock")
 
 TALOS_VERBS: Final = AnnotationVerbs((CONFIRM_SWITCH,), FieldVerbs((("control", _OPERATION),)))
 
+CILIUM_HELM: Final = "/spec/cni/helm"
+"""Chooses the image, chart and values of a Job that administers the target cluster."""
+
+
+def find_talos_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFields:
+    """Return the verbs for a TalosCluster change. Setting or changing the Helm Job is `install`; opting out is `edit`."""
+    verbs, helm = TALOS_VERBS(old, new), get_value(new, CILIUM_HELM)
+    is_changed = helm is not None and not is_same_json(helm, get_value(old, CILIUM_HELM))
+    return {**verbs, "install": (CILIUM_HELM,)} if is_changed else verbs
+
+
 ROLLOUT_VERBS: Final = FieldVerbs(
     (
         ("plan", "/spec/plan"),
@@ -196,9 +207,13 @@ def _is_policy(obj: JsonObject) -> bool:
 
 KIND_VERBS: Final = {
     TALOS_CLUSTER: KindVerbs(
-        TALOS_VERBS,
+        find_talos_verbs,
         authorizes={"consent": ("/spec/cni/kubeProxy",)},
-        fields=(*TALOS_VERBS.fields, *(("control", f"{_OPERATION}/{name}") for name in _CONTROL_FIELDS)),
+        fields=(
+            *TALOS_VERBS.fields,
+            *(("control", f"{_OPERATION}/{name}") for name in _CONTROL_FIELDS),
+            ("install", CILIUM_HELM),
+        ),
     ),
     ROLLOUT: KindVerbs(
         ROLLOUT_VERBS,

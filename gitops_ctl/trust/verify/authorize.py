@@ -14,7 +14,7 @@ from gitops_ctl.trust.changes.verbs import CONSENT_KIND, CONSENT_VERBS
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 from gitops_ctl.trust.verdict import CommitRefused, RejectionDetails, RuleDecision
 
-FORGE_GATED_VERBS = frozenset({"trust", "policy", "approve", "activate", "recover", *CONSENT_VERBS})
+FORGE_GATED_VERBS = frozenset({"trust", "policy", "approve", "activate", "recover", "install", *CONSENT_VERBS})
 """Verbs that a forge merge may carry only if `merges.allowVerbs` lists them."""
 
 

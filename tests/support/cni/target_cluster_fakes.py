@@ -16,6 +16,7 @@ from gitops_ctl.cni.worker.cluster import WorkerDependencies, WorkerIntervals
 from gitops_ctl.cni.worker.credentials import MountedCredentials
 from gitops_ctl.cni.worker.desired import DesiredMode
 from gitops_ctl.cni.worker.executor import ExecutorTimeouts, RequestExecutor
+from gitops_ctl.cni.worker.helm_release import HelmRelease
 from gitops_ctl.cni.worker.observe.machine import MachineConnection, MachineSnapshot, MachineSpec
 from gitops_ctl.cni.worker.observe.machine_watch import MachineWatch
 from gitops_ctl.cni.worker.observe.probe import ProbeOptions
@@ -217,8 +218,8 @@ class FakeTarget:
             raise self.failure
         return self._client
 
-    async def observe(self, *, nodes: Sequence[str]) -> TargetSnapshot:
-        return await observe_target(await self.client(), nodes=nodes)
+    async def observe(self, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
+        return await observe_target(await self.client(), nodes=nodes, helm=helm)
 
     def watch(self) -> None:
         """A test tells of changes itself."""
@@ -258,6 +259,9 @@ class WorkerHarness:
         self.on_target = await self._enter(self.target_api, self._on_target_point)
         self.target: Any = FakeTarget(self.on_target)
         names = [(f"cp-{n}", "controlplane") for n in (1, 2, 3)] + [(f"worker-{n}", "worker") for n in (1, 2)]
+        self.helm = HelmRelease(
+            NamespacedName(NAMESPACE, CLUSTER), own=self.own, target=self.target, machines=self.snapshots
+        )
         self.machines = {name: FakeMachine(name, role) for name, role in names}  # type: ignore[arg-type]
         mounted = self.directory / "clusters" / CLUSTER
         mounted.mkdir(parents=True)
@@ -358,11 +362,13 @@ class WorkerHarness:
         """Whether the target has an object."""
         return self.target_api.handle(Request("GET", path, {}, {}, b"")).code == 200
 
-    def cilium(self, value: str = "true", *, checksum: str = "new") -> None:
+    def cilium(self, value: str = "true", *, checksum: str = "new", env: Sequence[JsonObject] = ()) -> None:
         """Cilium in this mode, rolled out."""
         labels = {"k8s-app": "cilium"}
         annotations = {"cilium.io/cilium-configmap-checksum": checksum} if checksum else {}
-        containers = [{"name": "cilium-agent", "image": "quay.io/cilium/cilium:v1.18.2@sha256:00"}]
+        containers: Any = [{"name": "cilium-agent", "image": "quay.io/cilium/cilium:v1.18.2@sha256:00"}]
+        if env:
+            containers[0]["env"] = list(env)
         template = {"metadata": {"labels": labels, "annotations": annotations}, "spec": {"containers": containers}}
         selector = {"matchLabels": labels}
         config = {

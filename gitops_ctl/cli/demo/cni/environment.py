@@ -18,6 +18,7 @@ from gitops_ctl.cli.demo.environment import DemoCluster, DemoEnvironment
 from gitops_ctl.cli.demo.forge import ForgeDriver, ForgeRepository, create_forge_repository
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions, issue_kubeconfig
+from gitops_ctl.local.simulators.helm_pods import HelmPodRunner
 from gitops_ctl.local.simulators.talos_machines import VERSION as TALOS_VERSION
 from gitops_ctl.local.simulators.talos_machines import MachineSpec, TalosMachines, render_machine_config
 from gitops_ctl.local.simulators.target_cluster import (
@@ -41,7 +42,10 @@ _FAKE_TOKEN: Final = "4fdo1x.this0is0no0real0token"  # noqa: S105
 
 
 class CniDriver(ForgeDriver):
-    """Drives the CNI demo. `target` is the migrated cluster, by default the one that runs gitops-ctl."""
+    """Drives the CNI demo. `target` is the migrated cluster, by default the one that runs gitops-ctl.
+
+    `chart_url` and `helm_pods` are set only with `--helm-job`.
+    """
 
     kinds = "talosclusters,talosoperations,proposals"
     collections = (_OPERATIONS,)
@@ -51,6 +55,8 @@ class CniDriver(ForgeDriver):
     ) -> None:
         super().__init__(env, cluster, repository)
         self.target = target
+        self.chart_url = ""
+        self.helm_pods: HelmPodRunner | None = None
 
     async def find_operation(self, target: str) -> JsonObject | None:
         """Return the newest operation with the given target mode."""
@@ -59,8 +65,11 @@ class CniDriver(ForgeDriver):
         return max(matches, key=lambda item: get_str(item, "metadata", "creationTimestamp"), default=None)
 
 
-async def start_cni(env: DemoEnvironment, *, separate: bool) -> CniDriver:
-    """Start everything. With `separate`, the migrated cluster gets its own API server."""
+async def start_cni(env: DemoEnvironment, *, separate: bool, helm_account: str = "") -> CniDriver:
+    """Start everything. With `separate`, the migrated cluster gets its own API server.
+
+    With `helm_account`, the worker may create Helm Jobs.
+    """
     machines = TalosMachines(env.home / "talos", clock=env.clock)
     nodes = build_target_options([machine.name for machine in list_example_machines()])
     plain = ControlPlaneOptions(durable=False, event_ttl=nodes.event_ttl)
@@ -72,7 +81,7 @@ async def start_cni(env: DemoEnvironment, *, separate: bool) -> CniDriver:
     repository = await create_forge_repository(env, management, TEAM)
     write_cluster(repository, machines.addresses)
     await repository.publish("Add the cluster north", management)
-    await _start_worker(env, management, target, talosconfig=machines.talosconfig())
+    await _start_worker(env, management, target, talosconfig=machines.talosconfig(), helm_account=helm_account)
     env.write_line(f"control plane: {management}")
     if separate:
         env.write_line(f"cluster {CLUSTER}: {target}")
@@ -92,7 +101,7 @@ def _build_machines() -> list[MachineSpec]:
 
 
 async def _start_worker(
-    env: DemoEnvironment, management: DemoCluster, target: DemoCluster, *, talosconfig: bytes
+    env: DemoEnvironment, management: DemoCluster, target: DemoCluster, *, talosconfig: bytes, helm_account: str
 ) -> None:
     """Start the worker with RBAC in both clusters, mounted credentials and a Service to probe."""
     listed: JsonObject = {
@@ -102,7 +111,7 @@ async def _start_worker(
         "data": {"workers": get_worker_user(NAMESPACE)},
     }
     await management.apply((*build_worker_objects(NAMESPACE), listed))
-    await target.apply(build_worker_rbac(_TARGET_USER))
+    await target.apply(build_worker_rbac(_TARGET_USER, helm_account=helm_account))
     forwarder = Forwarder(target.state.url.removeprefix("https://"))
     await forwarder.start()
     env.stack.push_async_callback(forwarder.stop)

@@ -13,6 +13,7 @@ from typing import Final
 from gitops_ctl.api.talos.fields import LiveMode
 from gitops_ctl.api.talos.observed import CiliumObservation, NodeOverride
 from gitops_ctl.cni.cilium_features import find_in_config
+from gitops_ctl.cni.helm.job import observe_jobs
 from gitops_ctl.cni.plan.versions import parse_version
 from gitops_ctl.cni.worker.observe.rollout_status import (
     MAX_NAMES,
@@ -53,6 +54,7 @@ class CiliumObjects:
         node_configs: the CiliumNodeConfigs of all namespaces.
         nodes: the Nodes of the machines, by name.
         host_config: the ConfigMap that `k8sServiceHostRef` names.
+        helm_jobs: the Helm Jobs, if they were asked for.
     """
 
     config: JsonObject | None
@@ -62,6 +64,7 @@ class CiliumObjects:
     node_configs: Sequence[JsonObject] = ()
     nodes: Mapping[str, JsonObject] = field(default_factory=dict)
     host_config: JsonObject | None = None
+    helm_jobs: Sequence[JsonObject] = ()
 
 
 def parse_live_mode(value: str) -> LiveMode:
@@ -98,6 +101,7 @@ def observe_cilium(objects: CiliumObjects) -> CiliumObservation:
         service_host=_optional(_service_host(objects)),
         service_port=_optional(get_str(_variable(container, "KUBERNETES_SERVICE_PORT"), "value")),
         dependent_features=find_in_config(get_object(config or EMPTY, "data"), version=parse_version(version)),
+        helm_jobs=tuple(observe_jobs(objects.helm_jobs))[:MAX_NAMES] or None,
     )
 
 

@@ -14,6 +14,7 @@ from typing import Final
 import structlog
 
 from gitops_ctl.api.talos.fields import WorkerProblem
+from gitops_ctl.cni.helm.job import LABEL
 from gitops_ctl.cni.worker.observe.cilium import CiliumObjects, find_host_reference
 from gitops_ctl.cni.worker.observe.kube_proxy import KubeProxyState, read_kube_proxy
 from gitops_ctl.cni.worker.observe.machine import error_to_problem
@@ -28,6 +29,7 @@ from gitops_ctl.talos.static_pods import MIRRORS
 
 SYSTEM: Final = "/api/v1/namespaces/kube-system"
 APPS: Final = "/apis/apps/v1/namespaces/kube-system"
+JOBS: Final = "/apis/batch/v1/namespaces/kube-system/jobs"
 AGENTS: Final = "k8s-app=cilium"
 NODE_CONFIGS: Final = tuple(f"/apis/cilium.io/{version}/ciliumnodeconfigs" for version in ("v2", "v2alpha1"))
 
@@ -61,8 +63,8 @@ class TargetSnapshot:
     mirrors: Sequence[JsonObject] = ()
 
 
-async def observe_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetSnapshot:
-    """Read everything that an observation needs from the API server.
+async def observe_target(client: KubeClient, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
+    """Read everything that an observation needs. Jobs are read only with `helm`, since that needs a permission.
 
     Raises:
         GitopsError: a read failed.
@@ -70,6 +72,8 @@ async def observe_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetS
     started_s = client.clock.boot_s()
     fetched = {name: await client.find(f"/api/v1/nodes/{name}") for name in nodes}
     known = {name: obj for name, obj in fetched.items() if obj is not None}
+    # Before Cilium's objects, so that they include the effect of every Job that is seen as finished.
+    jobs = (await client.list_all(JOBS, label_selector=LABEL)).items if helm else ()
     cilium = CiliumObjects(
         config=await client.find(f"{SYSTEM}/configmaps/cilium-config"),
         daemonset=await client.find(f"{APPS}/daemonsets/cilium"),
@@ -77,6 +81,7 @@ async def observe_target(client: KubeClient, *, nodes: Sequence[str]) -> TargetS
         pods=(await client.list_all(f"{SYSTEM}/pods", label_selector=AGENTS)).items,
         node_configs=await _node_configs(client),
         nodes=known,
+        helm_jobs=jobs,
     )
     if name := get_str(find_host_reference(cilium.daemonset), "name"):
         cilium = replace(cilium, host_config=await client.find(f"{SYSTEM}/configmaps/{name}"))
@@ -142,12 +147,12 @@ class TargetCluster:
         if self._client is not None and not self._watches:
             self._watches = [asyncio.create_task(self._watch(self._client, *kind)) for kind in _WATCHED]
 
-    async def observe(self, *, nodes: Sequence[str]) -> TargetSnapshot:
+    async def observe(self, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
         """Observe the cluster. A failure is recorded in the result, not raised."""
         started_s = self._clock.boot_s()
         try:
             client = await self.client()
-            return await observe_target(client, nodes=nodes)
+            return await observe_target(client, nodes=nodes, helm=helm)
         except GitopsError as error:
             return TargetSnapshot(started_s, problem=error_to_problem(error))
 

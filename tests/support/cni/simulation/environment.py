@@ -69,6 +69,8 @@ class Git:
     annotated: bool = True
     namespace: str = NAMESPACE
     more: dict[str, Any] = field(default_factory=dict)
+    helm: dict[str, Any] | None = None
+    helm_verb: str = "install"
 
     def commit_next(self, **changes: Any) -> None:
         """Another commit with these values."""
@@ -79,6 +81,8 @@ class Git:
     def document(self) -> Tree:
         annotations = {ANNOTATION_CONFIRM_SWITCH: self.target} if self.annotated else {}
         cni: Tree = {"kubeProxy": self.target, "handover": "git", "values": {"sourceRef": {"name": SOURCE}}}
+        if self.helm is not None:
+            cni = {"kubeProxy": self.target, "handover": "helmJob", "helm": self.helm}
         if self.steering:
             cni["operation"] = self.steering
         return {
@@ -102,6 +106,8 @@ class Git:
         fields = {(document.place, f"/spec/cni/operation/{name}"): by("d" * 40, "control") for name in self.steering}
         if self.annotated:
             fields[document.place, CONSENT] = by(self.consent, "consent")
+        if self.helm is not None:
+            fields[document.place, "/spec/cni/helm"] = by("e" * 40, self.helm_verb)
         return AcceptedRevision(
             source=NamespacedName(NAMESPACE, SOURCE),
             uid="source",
@@ -127,7 +133,7 @@ class FakeProposals:
         self, cluster: Cluster, operation: Operation, authorization: ClusterAuthorization
     ) -> JsonObject | None:
         clock = operation.state.timer("await-cni")
-        if operation.state.phase is Phase.AWAITING and clock is not None:
+        if operation.state.phase is Phase.AWAITING and clock is not None and cluster.handover == "git":
             after = operation.target is Mode.REPLACED
             edit = YamlEdit(document=0, pointer="/kubeProxyReplacement", op="replace", before=not after, after=after)
             desired, owner = build_values_proposal(

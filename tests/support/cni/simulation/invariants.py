@@ -79,7 +79,8 @@ class MigrationInvariants:
                 self._break(f"{request['id']} names another attempt now")
             if request["id"] in known or request["action"] in ("observe", "probe-service"):
                 continue
-            if cluster.get("cni", {}).get("kubeProxy") != request["mode"]:
+            is_cilium_first = (request["action"], request["mode"]) == ("run-helm-job", "replaced")
+            if cluster.get("cni", {}).get("kubeProxy") != request["mode"] and not is_cilium_first:
                 self._break(f"{request['id']} was asked for before the mode was set")
             if "lock" not in cluster:
                 self._break(f"{request['id']} was asked for without the lock")

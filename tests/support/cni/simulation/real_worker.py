@@ -53,10 +53,10 @@ class ScriptedTarget(FakeTarget):
         super().__init__(client)
         self._clock = clock
 
-    async def observe(self, *, nodes: Sequence[str]) -> TargetSnapshot:
+    async def observe(self, *, nodes: Sequence[str], helm: bool = False) -> TargetSnapshot:
         began_s = self._clock.boot_s()
         try:
-            return await super().observe(nodes=nodes)
+            return await super().observe(nodes=nodes, helm=helm)
         except GitopsError as error:
             return TargetSnapshot(began_s, problem=error_to_problem(error))
 
@@ -187,7 +187,7 @@ class RealWorker(Process[CniSimulation]):
             await self._room.run()
 
     def _on_target(self, call: ApiRequest, side: str) -> None:
-        if call.verb not in ("get", "list", "watch") and "cilium" in call.path:
+        if call.verb not in ("get", "list", "watch") and "cilium" in call.path and "/jobs/" not in call.path:
             self._scripted.broken.append(f"the worker wrote to the CNI: {call.subject}")
         self.pass_by(f"target {call.subject}" if call.verb in ("get", "list") else call.subject, Side(side))
 

@@ -34,6 +34,7 @@ class Scenario:
     target: str
     play: Play
     real_worker: bool = False
+    cluster: type[Scripted] = Scripted
 
 
 async def succeeded(harness: CniSimulation, *, lost: int = 0) -> None:
@@ -218,7 +219,7 @@ def explorer_of(scenario: Scenario) -> Search:
 async def _play(scenario: Scenario, plan: FaultPlan, store: Snapshot) -> dict[str, Any]:
     harness = new_simulation(store, target=scenario.target, plan=plan, seed=20)
     if scenario.real_worker:
-        harness.live = Scripted(harness.api, Mode(scenario.target).other.value)
+        harness.live = scenario.cluster(harness.api, Mode(scenario.target).other.value)
         harness.make_worker = RealWorker
     plan.armed = True
     try:

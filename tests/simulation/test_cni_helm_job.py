@@ -1,0 +1,131 @@
+"""A spec change alone never changes Cilium's mode, with a fault at any I/O point of the manager and the real worker.
+
+On top of the invariants of every migration, these hold for each Job: it has the live mode unless a migration has claimed
+it; no other is running; it is not deleted while it runs; and kube-proxy is not removed under it.
+"""
+
+import os
+from collections.abc import Callable
+
+import pytest
+
+from gitops_ctl.cni.model import Mode
+from gitops_ctl.cni.worker import cluster, helm_release
+from tests.support.cni.simulation.environment import API, CLUSTER, CniSimulation
+from tests.support.cni.simulation.helm_jobs import (
+    SCENARIOS,
+    build_scenario,
+    change_spec_only,
+    consent_and_finish,
+    expect_applied,
+    get_helm_status,
+    get_ready,
+    opt_in,
+    verbose,
+)
+from tests.support.cni.simulation.real_worker import scripted_target
+from tests.support.cni.simulation.scenarios import Scenario, doubled, end_of, explorer_of
+from tests.support.simulation.counts import RUNS
+from tests.support.simulation.environment import Broken
+from tests.support.simulation.faults import Kind
+from tests.support.talos.read_once import read_once
+
+__all__ = ["read_once"]
+
+pytestmark = [pytest.mark.simulation, pytest.mark.timeout(600)]
+
+SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
+KINDS = (Kind.CRASH, Kind.LOST, Kind.CONFLICT, Kind.AWAY, Kind.REPEATED, Kind.LATE)
+IDLE_S = 1300.0
+"""More than two idle observations of the worker."""
+
+every_scenario = pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.name)
+
+
+@pytest.fixture(autouse=True)
+def _scripted_target(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(cluster, "TargetCluster", scripted_target)
+
+
+@every_scenario
+def test_a_sampled_fault_changes_neither_the_jobs_nor_the_end(scenario: Scenario) -> None:
+    search = explorer_of(scenario)
+    assert search.explore(KINDS, count=1, seed=SEED + SCENARIOS.index(scenario)) == []
+    assert search.runs == 2
+
+
+@pytest.mark.soak
+@pytest.mark.timeout(7200)
+@every_scenario
+def test_a_fault_at_every_point_changes_neither_the_jobs_nor_the_end(
+    scenario: Scenario, record_property: Callable[[str, object], None]
+) -> None:
+    search = explorer_of(scenario)
+    wrong = search.explore(KINDS, count=1_000_000, seed=SEED)
+    record_property(RUNS, {"one fault": search.runs})
+    assert not wrong, f"{len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
+    assert search.runs > 100
+
+
+def test_two_managers_and_two_workers_create_each_job_once() -> None:
+    async def play(harness: CniSimulation) -> None:
+        await opt_in(harness)
+        await doubled(consent_and_finish)(harness)
+
+    end = end_of(build_scenario("two of each", "replaced", play))
+    assert [item["phase"] for item in end["operations"].values()] == ["Succeeded"]
+
+
+def test_the_invariants_catch_a_job_that_takes_its_mode_from_the_spec(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(helm_release, "find_mode_to_keep", lambda obj, *_, **__: Mode(obj["spec"]["cni"]["kubeProxy"]))
+    with pytest.raises(Broken, match="changes the mode without the claim"):
+        end_of(build_scenario("mode from the spec", "replaced", change_spec_only))
+
+
+def test_an_idle_cluster_writes_nothing_even_after_a_restart() -> None:
+    async def play(harness: CniSimulation) -> None:
+        await opt_in(harness)
+        await harness.until(lambda: get_ready(harness) == ("True", "Observed"), quiet_s=30.0)
+        before = harness.api.store.version, harness.live.target.store.version, harness.rules.last_write_s
+        await harness.stop()
+        await harness.start()
+        await harness.until(lambda: True, quiet_s=IDLE_S)
+        assert (harness.api.store.version, harness.live.target.store.version, harness.rules.last_write_s) == before
+
+    end_of(build_scenario("idle", "replaced", play))
+
+
+def test_only_values_that_were_signed_with_the_verb_install_are_deployed() -> None:
+    async def expect_refused(harness: CniSimulation) -> None:
+        await harness.until(lambda: get_helm_status(harness)["reason"] == "HelmNotAuthorized", quiet_s=120.0)
+        assert (get_ready(harness), len(harness.live.runs)) == (("False", "HelmNotAuthorized"), 1)
+
+    async def play(harness: CniSimulation) -> None:
+        first = await opt_in(harness)
+        edit = {"spec": {"cni": {"helm": verbose("kubectl")}}}
+        harness.ask("PATCH", f"{API}/talosclusters/{CLUSTER}", edit, media="application/merge-patch+json")
+        await expect_refused(harness)
+        harness.commit(helm=verbose("policy"), helm_verb="edit", annotated=True)
+        await harness.until(lambda: harness.phase == "Paused")
+        assert (harness.live.effects, harness.live.runs) == ([], [first])
+        harness.commit(steering={"cancel": True}, annotated=False)
+        await expect_refused(harness)
+        harness.commit(helm_verb="install")
+        await expect_applied(harness, [first, (False, "policy")])
+
+    end_of(build_scenario("not signed", "replaced", play))
+
+
+def test_a_failed_job_is_reported_and_not_repeated_and_opting_out_clears_the_status() -> None:
+    async def play(harness: CniSimulation) -> None:
+        await opt_in(harness)
+        applied = get_helm_status(harness)["appliedValuesHash"]
+        harness.live.failures = 1
+        harness.commit(target="enabled", helm=verbose("policy"))
+        await harness.until(lambda: get_ready(harness) == ("False", "HelmJobFailed"), quiet_s=300.0)
+        assert (len(harness.live.runs), get_helm_status(harness)["appliedValuesHash"]) == (2, applied)
+        harness.commit(helm=None)
+        await harness.until(lambda: get_ready(harness) == ("True", "Observed"), quiet_s=60.0)
+
+    end = end_of(build_scenario("failed", "replaced", play))
+    assert end["cluster"]["cni"].keys() == {"inheritedConsent", "observedMode"}
