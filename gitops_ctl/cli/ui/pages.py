@@ -28,7 +28,7 @@ OTHER_KINDS: Final = (
     resources.TOPOLOGY_SOURCE,
     resources.CLUSTER_QUEUE,
 )
-_READINESS_ORDER: Final = {"False": 0, "Unknown": 1, "True": 2}
+_READINESS_ORDER: Final = {"False": 0, "True": 2}
 _OPEN_PHASES: Final = ("", "Pending", "Open")
 
 Values = Mapping[str, object]

@@ -11,6 +11,7 @@ from gitops_ctl.cli.cni_status import select_operations, summarize_operation
 from gitops_ctl.cli.network.status import summarize_controller, summarize_controller_config
 from gitops_ctl.cli.scheduling.status import queue_summary, source_summary
 from gitops_ctl.cli.ui.summaries import (
+    mark_drift,
     summarize_device,
     summarize_device_config,
     summarize_pull_request,
@@ -105,7 +106,7 @@ class Snapshot:
 
     def _summarize_controller_config(self, obj: JsonObject) -> JsonObject:
         key = (get_key(obj)[0], get_str(obj, "spec", "controllerRef", "name"))
-        return summarize_controller_config(obj, self.get_objects(resources.NETWORK_CONTROLLER).get(key))
+        return mark_drift(summarize_controller_config(obj, self.get_objects(resources.NETWORK_CONTROLLER).get(key)))
 
 
 def get_key(obj: JsonObject) -> Key:

@@ -1,5 +1,7 @@
 """Summaries for the pages of `ui` and `report`. They extend those of `status` by what only a page has room for."""
 
+from typing import Final
+
 from gitops_ctl.cli.cni_status import summarize_proposal
 from gitops_ctl.cli.commands.status import summarize_object
 from gitops_ctl.cli.iosxe.status import explain_config, summarize_config
@@ -9,7 +11,9 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, g
 from gitops_ctl.fleet.names import REGION, ZONE
 from gitops_ctl.kube.resources import DEVICE
 
-_DEVICE_READINESS = {"Ready": "True", "Error": "False"}
+DRIFTED: Final = "Drifted"
+"""A value of `ready`, beside those of a condition."""
+_DEVICE_READINESS: Final = {"Ready": "True", "Error": "False"}
 
 
 def summarize_source(obj: JsonObject) -> JsonObject:
@@ -65,7 +69,16 @@ def summarize_device(obj: JsonObject) -> JsonObject:
 
 def summarize_device_config(obj: JsonObject) -> JsonObject:
     """Summarize an IOSXEConfig, with its plan and its last writes."""
-    return {**explain_config(obj), **summarize_config(obj)}
+    return mark_drift({**explain_config(obj), **summarize_config(obj)})
+
+
+def mark_drift(summary: JsonObject) -> JsonObject:
+    """Mark a configuration that only reports its differences. That is neither settled nor a failure."""
+    has_drift = get_int(summary, "differenceCount") or get_int(summary, "changeCount")
+    is_reported = get_str(summary, "ready") == "True" or (
+        get_str(summary, "mode") == "report" and get_str(summary, "phase") == "Drifted"
+    )
+    return {**summary, "ready": DRIFTED} if has_drift and is_reported else summary
 
 
 def summarize_pull_request(obj: JsonObject) -> JsonObject:

@@ -9,6 +9,7 @@ from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_D
 from gitops_ctl.cli.ui.rollout_waits import list_rollout_waits
 from gitops_ctl.cli.ui.snapshot import LISTED, Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step, Wait, build_checkout_step, build_cluster_step
+from gitops_ctl.cli.ui.summaries import DRIFTED
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition, is_true
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
@@ -79,14 +80,9 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
     if item.get("suspend"):
         yield _build_suspended_wait(item, "gsrc")
     elif base := get_str(rejected, "recoverCommand").rpartition(" ")[2]:
-        yield _build_wait(
-            item,
-            build_checkout_step(
-                "Undo the rejected commits with one signed commit, and push:", "recover", "revert", base
-            ),
-            build_checkout_step("Or keep them, as a person who may make that change:", "recover", "ratify", base),
-            is_failure=True,
-        )
+        undo = build_checkout_step("Undo it with one signed commit, and push:", "recover", "revert", base)
+        keep = build_checkout_step("Or keep it, as a person who may make that change:", "recover", "ratify", base)
+        yield replace(_build_wait(item, undo, keep, is_failure=True), message=_describe_rejection(rejected))
     elif get_str(item, "ready") == "False":
         yield _build_wait(item, _build_retry_step(item, "gsrc"), is_failure=True)
     elif get_str(item, "ready") != "True":
@@ -94,6 +90,16 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
     elif is_true(item, "SourceStale"):
         step = _build_retry_step(item, "gsrc", "Check that the Git server is current. To fetch now:")
         yield _build_wait(item, step, cause=get_condition(item, "SourceStale") or EMPTY)
+
+
+def _describe_rejection(rejected: JsonObject) -> str:
+    """Return the facts without the advice, which makes up most of the condition's message and which the steps give."""
+    signer = get_str(rejected, "person") or get_str(rejected, "key")
+    commit = f"commit {get_str(rejected, 'commit')[:12]}{f' by {signer}' if signer else ''}"
+    change = f"{get_str(rejected, 'verb')} {get_str(rejected, 'path')}".strip()
+    return ": ".join(
+        filter(None, (f"{commit} is rejected and blocks all later ones", change, get_str(rejected, "rule")))
+    )
 
 
 def _list_sync_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
@@ -159,7 +165,7 @@ def _list_config_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
         yield _build_wait(item)  # the device on which the commit failed has the steps
     elif consents := tuple(_list_config_consent_steps(item)):
         yield _build_wait(item, *consents)
-    elif ready == "False" and get_str(item, "driftPolicy") == "report" and get_int(item, "differenceCount"):
+    elif ready == DRIFTED:
         text = "Commit the device's values, or set `driftPolicy: revert` to restore those of Git. To check again:"
         yield _build_wait(item, _build_retry_step(item, "iosxeconfig", text))
     elif ready == "False":
@@ -211,10 +217,13 @@ def _list_other_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
         return
     if consent := _find_consent_step(item, messages):
         yield _build_wait(item, consent)
+    elif ready == DRIFTED:
+        text = "Commit the controller's values, or set `mode: apply` to restore those of Git. To list the differences:"
+        yield _build_wait(item, build_cluster_step(text, "explain", f"{kind}/{name}", namespace=namespace))
     elif ready == "False" and get_str(item, "reason") != "Migrating":
         words = ("queue", name) if kind == resources.CLUSTER_QUEUE.gvk.kind else (f"{kind}/{name}",)
         step = build_cluster_step("Correct in Git what this explains:", "explain", *words, namespace=namespace)
-        yield _build_wait(item, step, is_failure=not get_int(item, "changeCount"))
+        yield _build_wait(item, step, is_failure=True)
     else:
         yield _build_wait(item)
 

@@ -108,6 +108,10 @@ CASES = {
         ),
         "reconcile iosxeconfig/access-1 -n team-a",
     ),
+    "reported drift": (
+        with_status(a_config(metadata={"namespace": "team-a"}), conditions=[a_condition()], drift={"total": 2}),
+        "reconcile iosxeconfig/access-1 -n team-a",
+    ),
     "approval": (unapproved(), f"approve FILE planHash={PLAN} --name {ROLLOUT}"),
     "pause": (paused(), f"rollout resume {ROLLOUT} -n team-a"),
     "failed rollout": (planned(phase="Failed"), f"explain rollout {ROLLOUT} -n team-a"),
