@@ -25,6 +25,9 @@ FACTOR = 10
 NOISE = 1.2
 """Two runs of the same work differ by up to a fifth."""
 
+_RESOLUTION = {"s": 0.01, "MiB": 1.0}
+"""A smaller cost cannot be told from none."""
+
 Costs: TypeAlias = Mapping[tuple[str, str], float]
 """Values by what was measured and its unit."""
 Work: TypeAlias = Callable[[int, Path], Awaitable[Costs]]
@@ -37,7 +40,7 @@ def compare_growth(what: str, size: int, usual: Costs, large: Costs) -> list[Fig
             f"{size * FACTOR} {what}: {name}",
             unit,
             (large[name, unit],),
-            (usual[name, unit],),
+            (max(usual[name, unit], _RESOLUTION[unit]),),
             f"{size} {what}",
             target=Target(FACTOR * NOISE, of_ratio=True),
         )

@@ -11,6 +11,7 @@ from gitops_ctl.documents.loader import load
 from tools.bench.documents import application, applications, config_map, config_maps, path_of
 from tools.bench.figures import Figure, Report, Target, rows_of, table
 from tools.bench.process import Audit, cpu_s, rss_mib
+from tools.bench.scaling import compare_growth
 
 
 def test_a_rate_is_held_against_its_share_of_the_reference() -> None:
@@ -90,3 +91,9 @@ def test_only_requests_of_the_asked_agent_since_the_mark_are_counted(tmp_path: P
         stream.write(line("patch", "ours/1 (manager)", "status") + line("get", "other") + line("get", "ours/1 (bench)"))
         stream.write('{"verb": "half a line')
     assert audit.counts("ours/1 (manager)") == {"patch syncs/status": 1}
+
+
+def test_growth_is_judged_against_a_straight_line() -> None:
+    usual = {("linear", "s"): 1.0, ("quadratic", "s"): 1.0, ("flat", "MiB"): 0.0}
+    large = {("linear", "s"): 10.5, ("quadratic", "s"): 100.0, ("flat", "MiB"): 2.0}
+    assert [figure.met for figure in compare_growth("objects", 1000, usual, large)] == [True, False, True]
