@@ -47,6 +47,7 @@ nav:
           - howto/migrate.md
           - howto/rights.md
           - howto/operate.md
+          - howto/web-view.md
           - howto/monitoring.md
           - howto/notifications.md
           - howto/shards.md

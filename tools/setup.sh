@@ -44,6 +44,8 @@ if [ "$MODE" = test-tools ]; then
     need gcc "gcc libc6-dev" "gcc glibc-devel" build-base gcc
     need promtool prometheus golang-github-prometheus prometheus prometheus
     need npm npm npm npm node
+    command -v chromium-browser >/dev/null 2>&1 || need chromium chromium chromium chromium chromium
+    need chromedriver chromium-driver chromedriver chromium-chromedriver chromedriver
 fi
 if [ -n "$missing" ]; then
     echo "missing:$missing" >&2

@@ -83,6 +83,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     ),
     "suspend": ("gitops_ctl.cli.commands.control:suspend", "Suspend a GitSource or Sync."),
     "trust": ("gitops_ctl.cli.commands.trust:trust", "Create, extend, show and test a trust policy."),
+    "ui": ("gitops_ctl.cli.ui.command:ui", "Serve a live, read-only web view on this machine."),
     "up": ("gitops_ctl.cli.commands.up:up", "Start a Kubernetes control plane on this machine."),
     "verify": (
         "gitops_ctl.cli.commands.verify:verify",

@@ -1,0 +1,190 @@
+"""The server of `ui` against the API server double: who gets an answer, what it reads, and how it fails."""
+
+import re
+import socket
+from contextlib import AsyncExitStack
+from dataclasses import dataclass
+from pathlib import Path
+
+import aiohttp
+import pytest
+from yarl import URL
+
+from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.cli.main import run
+from gitops_ctl.cli.ui import reader
+from gitops_ctl.cli.ui.paging import PAGE_SIZE
+from gitops_ctl.cli.ui.reader import ViewOptions
+from gitops_ctl.cli.ui.server import serve_view
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.kube import resources
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import ClusterConfig
+from tests.doubles.apiserver import FakeApiServer
+from tests.doubles.apiserver.faults import Fault
+from tests.support.api.documents import a_source, a_sync, an_entry, an_inventory
+from tests.support.api.network_controllers import a_full_controller_config
+from tests.support.api.proposals import a_full_proposal
+from tests.support.iosxe.configs import a_full_config
+from tests.support.sync.harness import install_crds
+
+TOKEN = "0123456789abcdef"
+OPTIONS = ViewOptions(ClusterTarget(Path("/etc/site a.kubeconfig"), "north", ""))
+
+
+@dataclass
+class View:
+    server: FakeApiServer
+    client: KubeClient
+    http: aiohttp.ClientSession
+    address: str
+
+    async def add(self, resource, obj):
+        obj = {**obj, "metadata": {**obj["metadata"], "namespace": "team-a"}}
+        made = await self.client.create(resource.path("team-a"), obj)
+        if "status" in obj:
+            path = resource.path("team-a", made["metadata"]["name"])
+            await self.client.patch_merge(f"{path}/status", {"status": obj["status"]})
+
+    async def read(self, path="", *, status=200):
+        async with self.http.get(f"{self.address}{path}") as response:
+            assert response.status == status
+            return await response.text()
+
+
+@pytest.fixture
+async def view(monkeypatch):
+    monkeypatch.setattr(reader, "FRESH_S", 0)
+    async with AsyncExitStack() as stack:
+        server = await stack.enter_async_context(FakeApiServer())
+        client = await stack.enter_async_context(KubeClient(ClusterConfig(server.url), component="tests"))
+        await client.create("/api/v1/namespaces", {"metadata": {"name": "team-a"}})
+        await install_crds(client)
+        address = await stack.enter_async_context(serve_view(client, OPTIONS, port=0, token=TOKEN))
+        yield View(server, client, await stack.enter_async_context(aiohttp.ClientSession()), address)
+
+
+async def test_only_a_read_with_the_token_and_a_loopback_name_is_answered(view):
+    origin = str(URL(view.address).origin())
+    assert URL(view.address).host == "127.0.0.1"
+    requests = {
+        ("GET", f"/{TOKEN}/", "127.0.0.1"): 200,
+        ("GET", f"/{TOKEN}/style.css", "localhost:9000"): 200,
+        ("GET", f"/{TOKEN}", "[::1]:9000"): 302,
+        ("GET", "/", "localhost"): 403,
+        ("GET", "/style.css", "localhost"): 403,
+        ("GET", f"/{TOKEN[:-1]}/", "localhost"): 403,
+        ("GET", f"/{TOKEN}0/", "localhost"): 403,
+        ("GET", "/%FF%C3%A9/", "localhost"): 403,
+        ("GET", f"/{TOKEN}/", "rebound.example.net:9000"): 421,
+        ("GET", f"/{TOKEN}/", "localhost.example.net"): 421,
+        ("GET", f"/{TOKEN}/", "localhost:1@example.net"): 421,
+        ("GET", f"/{TOKEN}/../templating.py", "localhost"): 404,
+        ("GET", f"/{TOKEN}/report.html", "localhost"): 404,
+        ("POST", f"/{TOKEN}/", "localhost"): 405,
+    }
+    for (method, path, host), status in requests.items():
+        url = URL(origin + path, encoded=True)
+        async with view.http.request(method, url, headers={"Host": host}, allow_redirects=False) as response:
+            assert response.status == status, (method, path, host)
+            assert response.headers["Content-Security-Policy"].startswith("default-src 'none';")
+            assert "unsafe" not in response.headers["Content-Security-Policy"]
+            assert (response.headers["Referrer-Policy"], response.headers["Cache-Control"]) == (
+                "no-referrer",
+                "no-store",
+            )
+            assert status < 400 or TOKEN not in await response.text()
+
+
+async def test_pages_only_read_and_share_one_reading(view, monkeypatch):
+    await view.add(resources.GIT_SOURCE, a_source())
+    await view.add(resources.NETWORK_CONTROLLER_CONFIG, a_full_controller_config())
+    view.server.api.audit.clear()
+    await view.read()
+    monkeypatch.setattr(reader, "FRESH_S", 3600)
+    for path in ("sources", "sources/team-a/network", "syncs", "devices", "rollouts", "proposals"):
+        await view.read(path)
+    assert a_full_controller_config()["status"]["drift"][0]["resource"] in await view.read("other")
+    audit = view.server.api.audit
+    assert {entry.verb for entry in audit} == {"get", "list"}
+    assert sum(entry.resource == "gitsources" for entry in audit) == 1
+
+
+async def test_a_command_reaches_the_cluster_that_the_page_shows(view):
+    await view.add(resources.SYNC, a_sync(suspend=True))
+    command = "gitops-ctl resume gsync/fabric -n team-a --kubeconfig &#39;/etc/site a.kubeconfig&#39; --context north"
+    assert f"<code>{command}</code>" in await view.read()
+
+
+async def test_a_kind_that_may_not_be_listed_is_named_and_one_that_is_not_installed_is_not(view):
+    view.server.script(verb="list", resource="syncs", count=99, fault=Fault.FORBIDDEN)
+    assert re.findall(r"may not list <b>(.*)</b>", await view.read()) == ["syncs"]
+    assert 'id="forbidden"' in await view.read("syncs/team-a/fabric", status=403)
+    assert 'id="forbidden"' not in await view.read("other")
+
+
+async def test_a_failed_reading_is_a_page_that_keeps_reloading(view):
+    fault = view.server.script(verb="list", resource="syncs", count=99, fault=Fault.SERVER_ERROR, code=501)
+    page = await view.read(status=502)
+    assert 'id="error"' in page
+    assert "data-live" in page
+    view.server.faults.entries.remove(fault)
+    assert 'id="error"' not in await view.read()
+
+
+async def test_only_an_https_address_becomes_a_link_and_credentials_are_redacted(view):
+    for name, url in (("a", "javascript:alert(1)"), ("b", "https://git.example.net/pulls/7")):
+        proposal = a_full_proposal()
+        proposal["metadata"]["name"], proposal["status"]["url"] = name, url
+        proposal["status"]["conditions"][0]["message"] = "cannot reach https://bot:hunter2-4711@git.example.net"
+        await view.add(resources.PROPOSAL, proposal)
+    page = await view.read("proposals")
+    assert set(re.findall(r'href="([^/][^"]*)"', page)) == {"https://git.example.net/pulls/7"}
+    assert "javascript:alert(1)" in page
+    assert "hunter2" not in page
+
+
+async def test_a_configuration_without_a_device_has_a_page_without_its_pending_attempt(view):
+    config = a_full_config()
+    config["status"]["attempt"] = "confirms-the-commit"
+    await view.add(resources.IOSXE_CONFIG, config)
+    (link,) = re.findall(rf'href="/{TOKEN}/(devices/[^"]+)"', await view.read("devices"))
+    page = await view.read(link)
+    assert config["status"]["drift"]["entries"][0]["pointer"] in page
+    assert "confirms-the-commit" not in page
+
+
+async def test_a_large_sync_reads_only_the_objects_of_one_page(view):
+    await view.add(resources.SYNC, a_sync())
+    for shard, count in enumerate((PAGE_SIZE, 2)):
+        entries = [an_entry(name=f"item-{shard}-{number}") for number in range(count)]
+        await view.add(resources.INVENTORY, an_inventory(name=f"fabric-{shard}", shard=shard, entries=entries))
+    await view.add(resources.CONFIG_MAP, {"metadata": {"name": "item-1-0"}})
+    view.server.api.audit.clear()
+    page = await view.read("syncs/team-a/fabric?page=2")
+    assert re.findall(r">(Current|NotFound|Unknown)<", page) == ["Current", "NotFound"]
+    assert [entry.name for entry in view.server.api.audit if entry.resource == "configmaps"] == ["item-1-0", "item-1-1"]
+    for query, rows in (("page=x", PAGE_SIZE), ("page=77", 2), ("q=ITEM-1-1", 1), ("q=%00", 0)):
+        assert (await view.read(f"syncs/team-a/fabric?{query}")).count('data-label="Object"') == rows
+
+
+async def test_health_follows_the_checks_of_the_sync_and_the_permissions_of_the_user(view):
+    check = {"kind": "ConfigMap", "failed": "object.data.state == 'broken'", "current": "true"}
+    await view.add(resources.SYNC, a_sync(healthChecks=[check]))
+    await view.add(resources.INVENTORY, an_inventory(entries=[an_entry(), an_entry(kind="Secret")]))
+    await view.add(resources.CONFIG_MAP, {"metadata": {"name": "settings"}, "data": {"state": "broken"}})
+    view.server.script(verb="get", resource="secrets", fault=Fault.FORBIDDEN)
+    assert re.findall(r">(Current|Failed|Unknown)<", await view.read("syncs/team-a/fabric")) == ["Failed", "Unknown"]
+
+
+async def test_a_port_in_use_is_one_clear_error(view):
+    with socket.create_server(("127.0.0.1", 0)) as taken, pytest.raises(Refused) as error:
+        async with serve_view(view.client, OPTIONS, port=taken.getsockname()[1], token=TOKEN):
+            pass
+    assert error.value.code is ErrorCode.USAGE
+
+
+def test_a_directory_that_is_no_checkout_is_refused_before_anything_is_read(tmp_path, capsys):
+    assert run(["ui", "-C", str(tmp_path)]) == 1
+    assert str(tmp_path) in capsys.readouterr().err
