@@ -119,6 +119,8 @@ def explain_operation(obj: JsonObject) -> dict[str, JsonValue]:
     for row in rows:
         message = f": {get_str(row, 'message')}" if get_str(row, "message") else ""
         details[f"machine {get_str(row, 'name')}"] = f"{get_str(row, 'state')}{message}"
+    for job in get_objects(cilium, "helmJobs"):
+        details[f"job {get_str(job, 'name')}"] = get_str(job, "message") or get_str(job, "state")
     for request in get_objects(status, "requests"):
         details[f"request {get_str(request, 'action')}"] = get_str(request, "id")
     for clock in get_objects(status, "clocks"):

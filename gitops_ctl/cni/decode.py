@@ -59,6 +59,8 @@ def parse_cluster(obj: JsonObject) -> Cluster:
     """Parse a TalosCluster."""
     cni = get_object(obj, "spec", "cni")
     values, report = get_object(cni, "values"), get_object(obj, "status", "cni", "helm")
+    helm = parse_helm_spec(obj)
+    is_reported = helm is not None and get_str(report, "specHash") == helm.hash
     return Cluster(
         key=NamespacedName.from_object(obj),
         uid=get_str(obj, "metadata", "uid"),
@@ -78,8 +80,8 @@ def parse_cluster(obj: JsonObject) -> Cluster:
         cleanup=get_bool(cni, "consentCleanup", default=True),
         controls=parse_controls(get_object(cni, "operation")),
         deleted=bool(get_str(obj, "metadata", "deletionTimestamp")),
-        helm=parse_helm_spec(obj),
-        helm_report=StatusMessage(get_str(report, "reason"), get_str(report, "message")) if report else None,
+        helm=helm,
+        helm_report=StatusMessage(get_str(report, "reason"), get_str(report, "message")) if is_reported else None,
     )
 
 

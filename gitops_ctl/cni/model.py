@@ -296,7 +296,7 @@ class Cluster:
     """A TalosCluster.
 
     `consent` is the live annotation, which is valid only if provenance confirms it. `locator` is `spec.cni.values`.
-    `helm_report` is what the worker last reported about the Helm release.
+    `helm_report` is what the worker has reported about the current `helm`, if anything.
     """
 
     key: NamespacedName

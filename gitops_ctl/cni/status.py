@@ -142,12 +142,19 @@ def build_ready_condition(
         if running.state.phase is Phase.PAUSED:
             message += f"; it is paused ({running.state.status.reason}) and holds the lock until resume or breakLock"
         return Condition("Ready", "True", "SwitchRunning", message)
+    return _build_helm_condition(cluster, authorization) or Condition("Ready", "True", "Observed")
+
+
+def _build_helm_condition(cluster: Cluster, authorization: ClusterAuthorization) -> Condition | None:
+    """Return the Ready condition of a cluster whose Helm release is not up to date, or None."""
     if (unauthorized := check_helm_authorized(cluster, authorization)) is not None:
         return Condition("Ready", "False", unauthorized.reason, unauthorized.message)
-    report = cluster.helm_report if cluster.helm is not None else None
+    report = cluster.helm_report
+    if cluster.helm is not None and report is None:
+        return Condition("Ready", "Unknown", "HelmJobPending", "waiting for the cluster worker to deploy spec.cni.helm")
     if report is not None and report.reason != APPLIED:
         return Condition("Ready", _status(report.reason in IN_PROGRESS), report.reason, report.message)
-    return Condition("Ready", "True", "Observed")
+    return None
 
 
 def operation_name(cluster: Cluster, introduced: ConsentCommit) -> str:

@@ -481,6 +481,12 @@ spec:
                         description: Human-readable explanation of the reason.
                         maxLength: 2000
                         type: string
+                      specHash:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Hash of the `spec.cni.helm` that this status describes.
                       job:
                         maxLength: 253
                         minLength: 1

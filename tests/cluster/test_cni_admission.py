@@ -216,6 +216,8 @@ def an_object_is_there(who: Identity, namespace: str, plural: str) -> str:
         ("talosclusters", {"cni": {"kubeProxy": "replaced"}}, "manager"),
         ("talosclusters", {"cni": {"consumedConsent": SPENT}}, "manager"),
         ("talosclusters", {"cni": {"inheritedConsent": ""}}, "manager"),
+        ("talosclusters", {"cni": {"authorizedHelmHash": f"sha256:{'a' * 64}"}}, "manager"),
+        ("talosclusters", {"cni": {"helm": {"reason": "Applied"}}}, "worker"),
         ("talosclusters", {"cni": {"observedMode": "mixed", "observedAt": MOMENT}}, "worker"),
     ],
     ids=str,

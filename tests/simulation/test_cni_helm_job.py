@@ -11,6 +11,7 @@ import pytest
 
 from gitops_ctl.cni.model import Mode
 from gitops_ctl.cni.worker import cluster, helm_release
+from gitops_ctl.cni.worker.observe.target_cluster import JOBS
 from tests.support.cni.simulation.environment import API, CLUSTER, CniSimulation
 from tests.support.cni.simulation.helm_jobs import (
     SCENARIOS,
@@ -27,7 +28,7 @@ from tests.support.cni.simulation.real_worker import scripted_target
 from tests.support.cni.simulation.scenarios import Scenario, doubled, end_of, explorer_of
 from tests.support.simulation.counts import RUNS
 from tests.support.simulation.environment import Broken
-from tests.support.simulation.faults import Kind
+from tests.support.simulation.faults import WRITES, Kind
 from tests.support.talos.read_once import read_once
 
 __all__ = ["read_once"]
@@ -65,6 +66,19 @@ def test_a_fault_at_every_point_changes_neither_the_jobs_nor_the_end(
     record_property(RUNS, {"one fault": search.runs})
     assert not wrong, f"{len(wrong)} wrong:\n" + "\n\n".join(wrong[:3])
     assert search.runs > 100
+
+
+@pytest.mark.soak
+@every_scenario
+def test_a_fault_at_each_write_around_the_last_job_changes_nothing(scenario: Scenario) -> None:
+    """The part of the search above that takes a minute: the request, the claim, the Jobs and the receipt."""
+    search = explorer_of(scenario)
+    search.begin()
+    writes = [point for point in search.points if point.verb in WRITES]
+    last = max(index for index, point in enumerate(writes) if point.name == f"create {JOBS}")
+    search.points = tuple(writes[last - 9 : last + 5])
+    assert search.explore(KINDS, count=1_000_000, seed=SEED) == []
+    assert search.runs > 20
 
 
 def test_two_managers_and_two_workers_create_each_job_once() -> None:
@@ -129,3 +143,16 @@ def test_a_failed_job_is_reported_and_not_repeated_and_opting_out_clears_the_sta
 
     end = end_of(build_scenario("failed", "replaced", play))
     assert end["cluster"]["cni"].keys() == {"inheritedConsent", "observedMode"}
+
+
+def test_new_values_do_not_count_as_applied_while_the_worker_is_down() -> None:
+    async def play(harness: CniSimulation) -> None:
+        first = await opt_in(harness)
+        assert harness.worker is not None
+        await harness.worker.end()
+        harness.commit(target="enabled", helm=verbose("policy"))
+        await harness.until(lambda: get_ready(harness) == ("Unknown", "HelmJobPending"), quiet_s=60.0)
+        harness.worker.dead = True  # the simulation starts a new one
+        await expect_applied(harness, [first, (False, "policy")])
+
+    end_of(build_scenario("worker down", "replaced", play))

@@ -61,6 +61,8 @@ class HelmStatus(Model):
     """`Applied` if the release is up to date; otherwise what it is waiting for, or why it failed."""
     message: Message = ""
     """Human-readable explanation of the reason."""
+    spec_hash: Digest | None = None
+    """Hash of the `spec.cni.helm` that this status describes."""
     job: DnsName | None = None
     """Name of the latest Job."""
     applied_values_hash: Digest | None = None

@@ -78,9 +78,9 @@ class HelmRelease:
                 problem = error_to_problem(error)
                 reason = error.cause if isinstance(error, PreconditionFailed) else problem.reason
                 status = HelmStatus(reason=reason, message=problem.message) if parse_helm_spec(cluster) else None
-        if status is not None and status.reason != APPLIED:
-            applied = get_str(cluster, "status", "cni", "helm", "appliedValuesHash")
-            status = status.model_copy(update={"applied_values_hash": applied or None})
+        if status is not None and (spec := parse_helm_spec(cluster)) is not None:
+            applied = status.applied_values_hash or get_str(cluster, "status", "cni", "helm", "appliedValuesHash")
+            status = status.model_copy(update={"spec_hash": spec.hash, "applied_values_hash": applied or None})
         await ObservedStatusWriter(self._own).write_helm(cluster, status)
         return status.reason if status is not None else APPLIED
 

@@ -4,6 +4,7 @@ from typing import Any
 
 from tests.support.api.documents import COMMIT, DIGEST, MOMENT, a_condition, with_status
 
+HELM_HASH = f"sha256:{'5' * 64}"
 ID = "replaced/5-switch-machines/cp-1#1"
 
 
@@ -83,6 +84,14 @@ def _full_cluster() -> dict[str, Any]:
             "observedAt": MOMENT,
             "consumedConsent": {"commit": COMMIT, "target": "replaced", "operationUID": "7f1c"},
             "inheritedConsent": COMMIT,
+            "authorizedHelmHash": HELM_HASH,
+            "helm": {
+                "reason": "HelmJobRunning",
+                "message": "the Helm Job is running",
+                "specHash": HELM_HASH,
+                "job": "cilium-helm-1",
+                "appliedValuesHash": HELM_HASH,
+            },
             "drift": {"reason": "KubeProxyDrift", "message": "it came back", "since": MOMENT},
         },
         lock={"holder": "north-1", "operationUID": "7f1c", "kind": "cni", "since": MOMENT},
@@ -161,6 +170,7 @@ def _observed() -> dict[str, Any]:
             "oldestAgentStart": MOMENT,
             "lagging": ["cilium-x2f5d"],
             "dependentFeatures": ["bpf.masquerade"],
+            "helmJobs": [{"name": "cilium-helm-1", "valuesHash": HELM_HASH, "state": "Failed", "message": "too late"}],
             "overrides": [{"object": "kube-system/canary", "value": "true", "nodes": ["w-1"]}],
             "version": "1.18.3",
             "serviceHost": "localhost",

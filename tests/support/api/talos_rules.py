@@ -5,6 +5,7 @@ from typing import Any
 from tests.support.api.case import SHOULD_MATCH, Case
 from tests.support.api.documents import MOMENT, with_status
 from tests.support.api.talos import ID, a_cluster, a_machine, a_patch, an_operation
+from tests.support.cni.helm import build_helm
 
 _VALUES = {"sourceRef": {"name": "network"}}
 
@@ -46,6 +47,26 @@ TALOS_CASES = (
         {"handover": "disabled", "values": _VALUES},
         "values are looked for with handover: git only",
         cel=True,
+    ),
+    _cni(
+        "helm needs helmJob",
+        {"handover": "helmJob", "helm": build_helm(values={"ipam": {"mode": "kubernetes"}, "mtu": 1500})},
+        {"handover": "git", "helm": build_helm()},
+        "set handover: helmJob and helm together",
+        cel=True,
+    ),
+    _cni(
+        "digest of the chart",
+        {"handover": "helmJob", "helm": build_helm(digest=f"sha256:{'a' * 64}", repository="oci://example.net/charts")},
+        {"handover": "helmJob", "helm": build_helm(digest=f"sha256:{'a' * 64}")},
+        "digest needs an oci:// repository",
+        cel=True,
+    ),
+    _cni(
+        "image of the Helm Job",
+        {"handover": "helmJob", "helm": build_helm()},
+        {"handover": "helmJob", "helm": build_helm(image="registry.example.net/helm:4.2.0")},
+        SHOULD_MATCH,
     ),
     _cni(
         "shape",

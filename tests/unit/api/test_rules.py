@@ -24,6 +24,7 @@ FULL = full_objects()
 EXCLUDED = {
     "GitSource": ["tag"],
     "Sync": ["digest"],
+    "TalosCluster": ["helm"],
     "TopologySource": ["nodeLabels", "configMap", "tlsClientCertificateSecretRef"],
     "IOSXESoftwareRollout": ["catalystCenter"],
     "IOSXESoftwareUpgrade": ["configMapRef", "preinstalled", "deviceFile", "localPath", "localPathSHA256"],

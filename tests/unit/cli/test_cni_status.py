@@ -89,3 +89,8 @@ def test_a_proposal_shows_its_address_and_purpose() -> None:
 def test_sources_and_syncs_must_be_ready_to_be_fine() -> None:
     assert not is_acceptable({"kind": "Sync", "ready": "Unknown"})
     assert is_acceptable({"kind": "Sync", "ready": "True"})
+
+
+def test_explain_lists_the_helm_job() -> None:
+    cilium = {"helmJobs": [{"name": "cilium-helm-1", "state": "Running", "message": ""}]}
+    assert explain_operation({"status": {"observed": {"cilium": cilium}}})["job cilium-helm-1"] == "Running"
