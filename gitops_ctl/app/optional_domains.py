@@ -82,7 +82,8 @@ def _prepare_scheduling(
 
     # Kueue alone starts it, to find managed queues and to report an unsupported version.
     kueue = partial(wait_for_group, shared.client, resources.KUEUE_GROUP)
-    return OnDemandDomain("scheduling", build, [*_watch_for(shared, resources.TOPOLOGY_SOURCE), kueue])
+    kinds = (resources.TOPOLOGY_SOURCE, *([resources.MODEL_DEPLOYMENT] if options.model_namespaces else []))
+    return OnDemandDomain("scheduling", build, [*_watch_for(shared, *kinds), kueue])
 
 
 def _prepare_fleet(

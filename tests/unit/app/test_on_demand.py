@@ -8,9 +8,18 @@ from functools import partial
 import pytest
 
 from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
+from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.app.on_demand import OnDemandDomain, wait_for_group
 from gitops_ctl.core.errors import NotFound, Unavailable
+from gitops_ctl.kube import resources
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.managed_topology.options import ManagedTopologyOptions
+from gitops_ctl.scheduling.options import SchedulingOptions
+from tests.doubles.apiserver import FakeApiServer
+from tests.support.sync.harness import TIMING, until
 
 IDLE_MANAGER = """
 import asyncio, sys, tempfile
@@ -123,3 +132,60 @@ async def test_an_api_group_is_polled_through_errors_until_it_is_served():
 
     await wait_for_group(Server(), "kueue.x-k8s.io")
     assert not errors
+
+
+def build_open_crd(kind):
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    return {
+        "apiVersion": "apiextensions.k8s.io/v1",
+        "kind": "CustomResourceDefinition",
+        "metadata": {"name": f"{kind.plural}.{kind.gvk.group}"},
+        "spec": {
+            "group": kind.gvk.group,
+            "names": {"kind": kind.gvk.kind, "plural": kind.plural},
+            "scope": "Namespaced" if kind.namespaced else "Cluster",
+            "versions": [{"name": kind.gvk.version, "served": True, "storage": True, "schema": schema}],
+        },
+    }
+
+
+@pytest.mark.parametrize(
+    ("kind", "name"),
+    [
+        (resources.TALOS_CLUSTER, "cni"),
+        (resources.TOPOLOGY_SOURCE, "scheduling"),
+        (resources.MODEL_DEPLOYMENT, "scheduling"),
+        (resources.DEVICE, "fleet"),
+        (resources.IOSXE_CONFIG, "fleet"),
+    ],
+    ids=lambda value: getattr(value, "plural", value),
+)
+async def test_the_first_object_of_a_kind_that_is_installed_later_starts_only_its_domain(tmp_path, kind, name):
+    async with FakeApiServer() as server, KubeClient(ClusterConfig(server.url), component="tests") as client:
+        domains = build_controllers(
+            client,
+            cache=tmp_path,
+            events=EventRecorder(client, instance="tests"),
+            require_leader=lambda: None,
+            timing=TIMING,
+            scheduling=SchedulingOptions(model_namespaces=("team",)),
+            devices=ManagedTopologyOptions(),
+        ).domains.enabled
+
+        def list_started():
+            return [domain.name for domain in domains if domain.loaded is not None]
+
+        running = asyncio.gather(*(domain.run() for domain in domains))
+        try:
+            await client.create("/api/v1/namespaces", {"metadata": {"name": "team"}})
+            await until(lambda: client.calls["list", kind.plural], what="the kind is asked for")
+            await client.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", build_open_crd(kind))
+            await until(lambda: client.calls["watch", kind.plural], what="the kind is watched")
+            assert list_started() == []
+            obj = {"apiVersion": kind.gvk.api_version, "kind": kind.gvk.kind, "metadata": {"name": "first"}}
+            await client.create(kind.path("team"), obj)
+            assert await until(list_started, what="a domain starts") == [name]
+        finally:
+            for domain in domains:
+                domain.stop()
+            await running
