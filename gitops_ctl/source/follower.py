@@ -128,8 +128,11 @@ class SourceFollower(ManagedController):
         if (followed := self._followed.pop(key, None)) is not None:
             self._withdraw(key, followed)
 
-    def _withdraw(self, key: NamespacedName, followed: _Followed, *, reason: str = "") -> None:
-        state, followed.state, followed.published = followed.state, None, None
+    def _withdraw(
+        self, key: NamespacedName, followed: _Followed, *, reason: str = "", record: Record | None = None
+    ) -> None:
+        """Withdraw the revision. `record` is that of a source which is known to have none, for `reason`."""
+        state, followed.state, followed.published = followed.state, None, record
         self._deps.revisions.withdraw(key, reason=reason)
         self._hooks.on_dropped(key)
         if state is not None:
@@ -165,8 +168,8 @@ class SourceFollower(ManagedController):
         delay_s = REVIEW_S
         if followed.published != record or not is_intact:
             try:
-                await self._read(key, followed)
-                followed.published, followed.failures = record, 0
+                await self._read(key, followed, record)
+                followed.failures = 0
             except SourceOutdated:
                 return None
             except GitopsError as error:
@@ -182,14 +185,14 @@ class SourceFollower(ManagedController):
         followed.failures += 1
         log.warning("source not followed", source=str(key), code=error.code.label, error=format_error(error))
         is_final = not isinstance(error, TransientError) or followed.failures >= PATIENT_ATTEMPTS
-        if is_final and followed.abandoned != record:
+        if is_final and (followed.abandoned != record or followed.published is not None):
             followed.abandoned = record
             self._withdraw(key, followed)
             if obj := self._get_object(key):
                 _emit_failure(self._deps.events, obj, error)
         return compute_retry_s(error, failures=followed.failures, interval_s=RETRY_S, rand=self._deps.random())
 
-    async def _read(self, key: NamespacedName, followed: _Followed) -> None:
+    async def _read(self, key: NamespacedName, followed: _Followed, record: Record) -> None:
         """Publish the revision in the status, or the reason why there is none.
 
         Raises:
@@ -198,7 +201,7 @@ class SourceFollower(ManagedController):
         """
         obj = self._get_object(key)
         if not obj:
-            self._withdraw(key, followed, reason=ErrorCode.SOURCE_NOT_FOUND.reason)
+            self._withdraw(key, followed, reason=ErrorCode.SOURCE_NOT_FOUND.reason, record=record)
             return
         source = parse_git_source(obj)
         snapshot = parse_snapshot(source.status, trusted=source.spec.trust is not None)
@@ -209,10 +212,11 @@ class SourceFollower(ManagedController):
             if self._followed.get(key) is not followed:
                 raise SourceOutdated
             if result is not None:
+                followed.published = record  # first, so that the subscribers find it current
                 publish_revision(self._deps, obj, result, state=state)
             else:
                 code = ErrorCode.SOURCE_NOT_ACCEPTED if snapshot.trusted else ErrorCode.SOURCE_NOT_TRUSTED
-                self._withdraw(key, followed, reason=code.reason)
+                self._withdraw(key, followed, reason=code.reason, record=record)
 
     def _get_state(
         self, key: NamespacedName, followed: _Followed, obj: JsonObject, *, source: GitSource, snapshot: SourceSnapshot
