@@ -7,15 +7,19 @@ import pytest
 import yaml
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import get_app_name, get_container_id
 from gitops_ctl.fleet.handoff import NODE_MARKER, REQUEST, HandoffPhase, get_handoff_phase
 from gitops_ctl.managed_topology.devices.plan.handoff import RELEASED, check_request, find_rollout_blocker
 from tests.support.api.rollouts import a_device
+from tests.support.device.workers import WorkerHarness, in_planes
 from tests.support.managed_topology.harness import DEVICES, LEASES, LEAVES, NODES, DeviceHarness, with_device_harness
 from tests.support.managed_topology.objects import NAMESPACE, NETWORK_ACCOUNT
+from tests.support.rollout import planning
 from tests.unit.managed_topology.test_accounts import PODS, RBAC, begin, hold_lease, read_uids
 from tests.unit.managed_topology.test_controller_workers import claimed_leaf
+from tests.unit.rollout.plan.test_selection import planned, selected
 from tests.unit.rollout.validation.test_rules import said
 
 NODE = f"{NODES}/access-1"
@@ -78,6 +82,32 @@ def test_the_workers_keep_the_other_devices_but_lose_the_secret_of_a_released_on
         assert (await read_uids(harness), len((await harness.admin.list_all(LEASES)).items)) == (before, 1)
 
     with_device_harness(scenario)
+
+
+def test_both_workers_leave_a_released_device_alone(tmp_path: Path) -> None:
+    async def scenario(planes: WorkerHarness) -> None:
+        harness, key = planes.harness, NamespacedName(NAMESPACE, "access-1")
+        await planes.switch()
+        await planes.switch("access-2", number=2)
+        await planes.node()
+        network = await planes.network()
+        await harness.ready()
+        marks = {REQUEST: (await harness.get(NODE))["metadata"]["uid"]}
+        await harness.admin.patch_merge(f"{DEVICES}/access-1", {"metadata": {"annotations": marks}})
+        assert await read_state(harness) == DONE
+        await harness.clock.sleep(120.0)
+        planes.writes.clear()
+        await harness.clock.sleep(300.0)
+        assert {"access-1" in str(write) for write in planes.writes} == {False}
+        assert (network.find_context(key), [context.key.name for context in network.contexts]) == (None, ["access-2"])
+
+    in_planes(tmp_path, scenario)
+
+
+def test_no_plan_selects_a_released_device() -> None:
+    kept, released = planning.device("edge-1"), planning.device("edge-2")
+    released["status"]["legacyHandoff"] = {"recordedBy": "gitops-ctl", "phase": "Complete"}
+    assert [device.name for device in selected([kept, released], planned()).devices] == ["edge-1"]
 
 
 def test_a_request_for_another_node_changes_nothing_and_can_be_withdrawn() -> None:

@@ -1,0 +1,67 @@
+"""Requests a handoff at every I/O point of a rollout, and injects a fault at every point of a handoff.
+
+The invariants are in tests/support/managed_topology/simulation.py: no mutation is sent twice or to a released device, no
+rollout holds a device that is leaving, nothing is deleted by force, a foreign cordon stays, and no phase is undone.
+"""
+
+import os
+import random
+from functools import cache
+from unittest import mock
+
+import pytest
+
+from gitops_ctl.managed_topology.devices.plan import handoff
+from tests.support.managed_topology.simulation import (
+    ACTIVATING_TURN,
+    HANDOFF,
+    IdentitySearch,
+    assert_sound,
+    build_search,
+)
+from tests.support.rollout.simulation.faults import AT_ONCE, FAULTS, Event
+from tests.support.rollout.simulation.invariants import InvariantBroken
+
+pytestmark = [pytest.mark.simulation, pytest.mark.timeout(3600)]
+
+SEED = int(os.environ.get("SIMULATION_SEED", "20261130"))
+
+
+@cache
+def get_search(*, is_requested: bool) -> IdentitySearch:
+    return build_search("handoff", (HANDOFF, ACTIVATING_TURN)) if is_requested else build_search("rollout")
+
+
+def test_a_sample_of_faults_in_a_handoff_breaks_no_invariant() -> None:
+    search = get_search(is_requested=True)
+    events = search.events(tuple(FAULTS), [at for at in search.list_own_points() if at.is_write])
+    assert_sound(search, random.Random(SEED).sample(events, 6))
+
+
+def test_a_rollout_that_is_about_to_lock_the_device_loses_it_to_a_handoff() -> None:
+    search = get_search(is_requested=False)
+    lock = next(at for at in search.points if at.actor == "manager" and at.is_write and "/ciscodevices/" in at.subject)
+    end = search.run(Event(HANDOFF + AT_ONCE, lock))
+    assert (end.held, search.harness.laws.has_sent) == ((), False)
+
+
+@pytest.mark.soak
+def test_a_fault_at_every_point_of_a_handoff_breaks_no_invariant() -> None:
+    search = get_search(is_requested=True)
+    assert_sound(search, search.events(tuple(FAULTS), search.list_own_points()))
+
+
+@pytest.mark.soak
+def test_a_request_at_any_point_of_a_rollout_breaks_no_invariant() -> None:
+    search = get_search(is_requested=False)
+    assert_sound(search, search.events([HANDOFF + AT_ONCE]))
+
+
+def test_the_invariants_see_a_handoff_that_does_not_wait() -> None:
+    search = get_search(is_requested=False)
+    event = Event(HANDOFF + AT_ONCE, next(at for at in search.points if at.verb == "Activate"))
+    with (
+        mock.patch.object(handoff, "find_rollout_blocker", return_value=""),
+        pytest.raises(InvariantBroken, match="holds"),
+    ):
+        search.run(event)
