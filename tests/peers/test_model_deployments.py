@@ -12,6 +12,7 @@ import yaml
 from gitops_ctl.cli.commands.status import list_summaries
 from gitops_ctl.core.timestamps import to_rfc3339
 from tests.doubles.kueue_objects import condition
+from tests.peers.test_simulated_nodes import kwok
 from tests.support.api.model_deployments import build_deployment, build_gpustack_crd, build_model_store, build_role
 from tests.support.cluster.controllers import people
 from tests.support.cluster.manager_process import Managed, managed, put_all
@@ -23,7 +24,7 @@ from tests.support.scheduling.pool import CPUS, Pool
 from tests.support.sync.harness import until
 from tools.render_install import chart_objects
 
-__all__ = ["kueue_pod_plane", "people"]
+__all__ = ["kueue_pod_plane", "kwok", "people"]
 pytestmark = [pytest.mark.peers, pytest.mark.slow]
 
 RACK = "example.net/rack"
@@ -163,7 +164,7 @@ async def test_replicas_from_git_are_placed_one_by_one_and_replaced_as_a_whole(s
     await lab.admin.delete(f"{serving.pods}/{pods[0]['metadata']['name']}")
     replaced = await serving.wait_for(
         serving.pods,
-        lambda now: len(collect_uids(now) - collect_uids(pods)) == 2 and all(condition(p, "Ready") for p in now),
+        lambda now: len(collect_uids(now) - collect_uids(pods)) == 2 and all("nodeName" in p["spec"] for p in now),
         "both Pods of the replica are replaced",
     )
     assert collect_uids(pods) - collect_uids(replaced) == collect_uids(pods[:2])
@@ -204,13 +205,15 @@ async def test_roles_are_admitted_together_or_not_at_all(serving: Serving) -> No
     assert sorted(condition(obj, "QuotaReserved") for obj in ours) == ["False", "True", "True"]
     assert "True" not in [condition(obj, "Admitted") for obj in ours]
     (lacking,) = (obj for obj in ours if condition(obj, "QuotaReserved") == "False")
-    message = next(item["message"] for item in lacking["status"]["conditions"] if item["type"] == "QuotaReserved")
-    expected = {"role": lacking["spec"]["podSets"][0]["name"], "message": message}
-    await serving.wait_for(
-        serving.deployments,
-        lambda all_: expected.items() <= all_[0].get("status", {}).get("waiting", [{}])[0].items(),
-        "Kueue's message is in the status",
-    )
+
+    async def has_kueue_message() -> bool:
+        workload: Any = await admin.get(f"{serving.workloads}/{lacking['metadata']['name']}")
+        (message,) = (item["message"] for item in workload["status"]["conditions"] if item["type"] == "QuotaReserved")
+        (obj,) = await serving.list_objects(serving.deployments)
+        expected = {"role": lacking["spec"]["podSets"][0]["name"], "message": message}
+        return bool(expected.items() <= obj.get("status", {}).get("waiting", [{}])[0].items())
+
+    await until(has_kueue_message, what="Kueue's message is in the status")
 
     held = next(obj for obj in ours if obj is not lacking)
     index = [item["type"] for item in held["status"]["conditions"]].index("QuotaReserved")

@@ -28,6 +28,8 @@ SERVICE: Final = "kueue-webhook-service"
 SECRET: Final = "kueue-webhook-server-cert"
 SERVICE_RANGE: Final = "127.97.0.0/24"
 ADDRESS, PORT = "127.97.0.10", 9443
+POD_ADDRESS: Final = "127.97.0.11"
+"""The address with the Pod integration. Tests with and without it may run at the same time."""
 
 _GROUPS: Final = frozenset({"kueue.x-k8s.io", "batch"})
 _CONVERTED: Final = ("clusterqueues", "cohorts", "localqueues", "multikueueclusters", "workloads")
@@ -51,7 +53,7 @@ def manager_process(program: Path, *, kubeconfig: Path, directory: Path, pods: b
         "namespace": NAMESPACE,
         "health": {"healthProbeBindAddress": "0"},
         "metrics": {"bindAddress": "0"},
-        "webhook": {"host": ADDRESS, "port": PORT, "certDir": str(directory / "certificates")},
+        "webhook": {"host": POD_ADDRESS if pods else ADDRESS, "port": PORT, "certDir": str(directory / "certificates")},
         "leaderElection": {"leaderElect": False},
         "integrations": {"frameworks": ["batch/job", *(["pod"] if pods else [])]},
     }
@@ -70,6 +72,7 @@ def manager_objects(*, pods: bool = False) -> list[dict[str, Any]]:
     """
     metadata = {"name": SERVICE, "namespace": NAMESPACE}
     port = {"name": "webhook", "port": PORT, "targetPort": PORT}
+    service = {"clusterIP": POD_ADDRESS if pods else ADDRESS, "ports": [port]}
     return [
         {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": NAMESPACE}},
         {
@@ -77,7 +80,7 @@ def manager_objects(*, pods: bool = False) -> list[dict[str, Any]]:
             "kind": "Secret",
             "metadata": {"name": SECRET, "namespace": NAMESPACE},
         },
-        {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": {"clusterIP": ADDRESS, "ports": [port]}},
+        {"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": service},
         *[_converting(tree) for tree in _load_objects(KUEUE_CRDS)],
         *[_configured(tree, _GROUPS | {""} if pods else _GROUPS) for tree in _load_objects(KUEUE_WEBHOOKS)],
     ]
