@@ -18,6 +18,7 @@ from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.api.schemas.generate import to_yaml
 from gitops_ctl.local.managed_topology import DRAIN_FILE, DRAIN_VALUES, TOPOLOGY_FILE, TOPOLOGY_VALUES
+from gitops_ctl.local.model_deployments import MODEL_FILE, MODEL_VALUES
 from gitops_ctl.local.network_controllers import CONTROLLER_FILE, CONTROLLER_VALUES
 
 ROOT = Path(__file__).resolve().parents[1]
@@ -98,12 +99,10 @@ def render_drain_text() -> str:
     return _HEADER + "---\n".join(to_yaml(tree) for tree in chart_objects(DRAIN_VALUES) if tree not in before)
 
 
-def render_controllers_text() -> str:
-    """What network controllers add. Changed objects are left out, or they would undo those of managed topology."""
+def render_added_text(values: dict[str, Any]) -> str:
+    """What these values add. Changed objects are left out, or they would undo those of managed topology."""
     defaults = {(tree["kind"], tree["metadata"]["name"]) for tree in chart_objects()}
-    added = [
-        tree for tree in chart_objects(CONTROLLER_VALUES) if (tree["kind"], tree["metadata"]["name"]) not in defaults
-    ]
+    added = [tree for tree in chart_objects(values) if (tree["kind"], tree["metadata"]["name"]) not in defaults]
     return _HEADER + "---\n".join(map(to_yaml, added))
 
 
@@ -114,8 +113,13 @@ def main(arguments: Sequence[str]) -> int:
     )
     parser.add_argument("--check", action="store_true", help="write nothing; fail when the committed file is not fresh")
     options = parser.parse_args(arguments)
-    texts = {TARGET: install_text(), TOPOLOGY_FILE: render_topology_text(), CONTROLLER_FILE: render_controllers_text()}
+    texts = {
+        TARGET: install_text(),
+        TOPOLOGY_FILE: render_topology_text(),
+        CONTROLLER_FILE: render_added_text(CONTROLLER_VALUES),
+    }
     texts[DRAIN_FILE] = render_drain_text()
+    texts[MODEL_FILE] = render_added_text(MODEL_VALUES)
     stale = [path for path, text in texts.items() if not path.exists() or path.read_text() != text]
     for path in stale:
         if options.check:

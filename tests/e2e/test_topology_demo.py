@@ -40,6 +40,8 @@ STORY = (
     "but in zone",
     "the snapshot is held at its previous version",
     "10. The commit is reverted",
+    "one role has quota and waits for the other",
+    "both roles are admitted",
     "All steps passed.",
 )
 """The expected output lines, in order."""

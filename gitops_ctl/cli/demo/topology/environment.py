@@ -7,6 +7,7 @@ controller, which stops evicted Workloads.
 import asyncio
 import sys
 from contextlib import suppress
+from dataclasses import replace
 from datetime import datetime
 from typing import Final
 
@@ -31,6 +32,9 @@ from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.local.cluster.kueue import KUEUE_CRDS, build_kueue_process, find_kueue
 from gitops_ctl.local.cluster.nfd import NFD_CRDS, NFD_NAMESPACE, build_nfd_process, find_nfd
+from gitops_ctl.local.managed_topology import load_rendered_objects
+from gitops_ctl.local.manager import PRODUCT_MANAGER, build_manager_process, install_product
+from gitops_ctl.local.model_deployments import MODEL_FILE
 from gitops_ctl.local.programs.manifests import ModuleFiles, fetch_module_files
 from gitops_ctl.local.progress import open_progress
 from gitops_ctl.scheduling.sources.node_features import NODE_FEATURE_API_VERSION, NODE_NAME
@@ -122,10 +126,9 @@ async def start_topology(env: DemoEnvironment) -> TopologyDriver:
     """Start everything, with the hall signed and pushed."""
     with open_progress(sys.stderr) as progress:
         nfd, kueue = await find_nfd(progress=progress), await find_kueue(progress=progress)
-    cluster = await env.start_cluster(
-        "system", ControlPlaneOptions(nodes=len(NODES), node_names=NODES, durable=False), manager=True
-    )
+    cluster = await env.start_cluster("system", ControlPlaneOptions(nodes=len(NODES), node_names=NODES, durable=False))
     await _install_crds(cluster)
+    await _start_manager(env, cluster)
     logs = cluster.directory.logs
     await env.spawn(build_nfd_process(nfd, kubeconfig=cluster.kubeconfig, node=NODES[0], log=logs / "nfd-master.log"))
     await env.spawn(build_kueue_process(kueue, kubeconfig=cluster.kubeconfig, log=logs / "kueue.log"))
@@ -136,9 +139,18 @@ async def start_topology(env: DemoEnvironment) -> TopologyDriver:
     env.write_line(f"control plane: {cluster}, {len(NODES)} simulated Nodes")
     env.write_line(f"Node Feature Discovery {NFD_CRDS.version}: nfd-master, with simulated CPU features")
     env.write_line(f"Kueue {KUEUE_CRDS.version}: scheduler and topologies, without job integrations")
-    env.write_line("manager: runs with its own ServiceAccount and default RBAC")
+    env.write_line("manager: runs with its own ServiceAccount and the chart's RBAC")
     env.write_line(f"Git server: {repository.url}")
     return TopologyDriver(env, cluster, repository)
+
+
+async def _start_manager(env: DemoEnvironment, cluster: DemoCluster) -> None:
+    """Install gitops-ctl and start its manager, with ModelDeployments enabled in one namespace."""
+    await install_product(cluster.client)
+    namespace: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": TRAINING}}
+    await cluster.apply((namespace, *load_rendered_objects(MODEL_FILE, TRAINING)), manager=PRODUCT_MANAGER)
+    process = build_manager_process(cluster.directory, url=cluster.state.url, clock=env.clock)
+    await env.spawn(replace(process, argv=(*process.argv, f"--model-namespaces={TRAINING}")))
 
 
 async def _install_crds(cluster: DemoCluster) -> None:

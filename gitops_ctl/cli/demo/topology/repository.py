@@ -19,7 +19,10 @@ TEAM: Final = Team(
             build_apply_rule("nfd.k8s-sigs.io", "nodefeaturerules"),
         ),
         "gpustack-system": (build_apply_rule("", "configmaps"),),
-        "training": (build_apply_rule("kueue.x-k8s.io", "localqueues"),),
+        "training": (
+            build_apply_rule("kueue.x-k8s.io", "localqueues"),
+            build_apply_rule("gitops-ctl.dev", "modeldeployments"),
+        ),
     },
     watch_rules=(
         build_watch_rule("kueue.x-k8s.io", "localqueues"),

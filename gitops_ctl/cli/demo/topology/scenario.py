@@ -8,6 +8,7 @@ from gitops_ctl.cli.demo.driver import require
 from gitops_ctl.cli.demo.repository import PLATFORM
 from gitops_ctl.cli.demo.runner import Step
 from gitops_ctl.cli.demo.topology.environment import QUEUE, TRAINING, TopologyDriver
+from gitops_ctl.cli.demo.topology.model import admit_model, commit_model
 from gitops_ctl.cli.demo.topology.repository import NODES, SNAPSHOT_FILE, SOURCE_FILE, add_racks
 from gitops_ctl.cli.scheduling.inputs import kueue_path
 from gitops_ctl.core.conditions import get_condition, is_true
@@ -48,6 +49,8 @@ class TopologyScenario:
         yield "The job runs again on the new topology, and unused objects are deleted", self.wait_for_readmission
         yield "A snapshot that puts one rack in two zones changes nothing", self.commit_invalid_snapshot
         yield "The commit is reverted", self.revert_commit
+        yield "A model server has two roles, but only one fits: neither starts", partial(commit_model, self._demo)
+        yield "The training job ends, and both roles are admitted together", partial(admit_model, self._demo)
 
     async def show_initial_state(self) -> None:
         demo = self._demo
