@@ -84,3 +84,7 @@ def test_the_manager_may_watch_custom_kinds_and_never_secrets():
 
 def test_accounts_of_two_namespaces_never_share_a_role():
     assert ServiceAccountRef("a-b", "c").role != ServiceAccountRef("a", "b-c").role
+
+
+def test_model_deployments_are_granted_like_any_workload():
+    assert granted(build("ModelDeployment.gitops-ctl.dev/a/chat")) == [("a", "modeldeployments", None, APPLY), SYNCS]
