@@ -89,6 +89,8 @@ nav:
       - Scheduling:
           - howto/topology-sources.md
           - howto/change-topology.md
+          - howto/topograph.md
+          - howto/model-deployments.md
   - troubleshooting.md
   - Explanation:
       - explanation/architecture.md
@@ -128,6 +130,7 @@ nav:
       - reference/device-permissions.md
       - reference/cilium-values.md
       - reference/scheduling.md
+      - reference/model-deployments.md
       - Network as Code: reference/network-as-code.md
       - Mapping tables: reference/mapping-tables.md
       - reference/network-controllers.md
