@@ -12,12 +12,15 @@ from gitops_ctl.cli.ui.objects import fetch_declaring_files, list_object_rows
 from gitops_ctl.cli.ui.paging import PAGE_SIZE, ListPage, select_page
 from gitops_ctl.cli.ui.reader import ClusterState, ViewReader
 from gitops_ctl.cli.ui.snapshot import LISTED, Key, get_key
+from gitops_ctl.cli.ui.steps import Wait
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.rollout.explain.rollout import explain_rollout
+from gitops_ctl.rollout.explain.inputs import UnmetCondition
+from gitops_ctl.rollout.explain.rollout import TargetExplanation, explain_rollout
+from gitops_ctl.rollout.explain.target import NEXT_RECONCILE
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import DiffAction
 
@@ -195,13 +198,21 @@ async def _build_rollout(request: PageRequest) -> Values:
         targets, unseen = explain_rollout(await reader.read(*request.key)).targets, reader.unseen
     except Forbidden:
         targets, unseen = (), ("what each device waits for",)
+    waits = request.state.list_waits(item)
     return {
         "item": item,
-        "waits": request.state.list_waits(item),
+        "waits": waits,
         "timeline": build_timelines([item], generated=to_rfc3339(request.state.snapshot.now))[0],
-        "targets": [target for target in targets if target.unmet is not None],
+        "targets": [_name_rollout_wait(target, waits) for target in targets if target.unmet is not None],
         "unseen": unseen,
     }
+
+
+def _name_rollout_wait(target: TargetExplanation, waits: Sequence[Wait]) -> TargetExplanation:
+    """A device is explained as if its rollout could run, so "nothing blocks it" would mislead while that waits."""
+    if not waits or target.unmet is None or target.unmet.reason != NEXT_RECONCILE:
+        return target
+    return replace(target, unmet=UnmetCondition(waits[0].reason, "the whole rollout waits; see above"))
 
 
 async def _build_proposals(request: PageRequest) -> Values:
