@@ -31,6 +31,7 @@ from gitops_ctl.sync.observe import is_up_to_date
 from gitops_ctl.sync.pipeline import ReconcileRequest, run_pipeline
 from gitops_ctl.sync.state import SyncState
 from gitops_ctl.sync.status import SyncOutcome, build_status
+from gitops_ctl.sync.unaffected import carry_outcome, record_outcome
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 DEPENDENCY_POLL_S = 30.0
@@ -107,8 +108,12 @@ class SyncReconciler:
             problem = replace(problem, stalled=not isinstance(error, TransientError))
             outcome = replace(await self._find_awaited_update(sync) or problem, requested=sync_state.handled_request)
             requeue_after_s = RENDER_RETRY_S
-        if outcome is not None:
-            await self._write_status(obj, sync, outcome)
+        try:
+            if outcome is not None:
+                await self._write_status(obj, sync, outcome)
+        except GitopsError:
+            sync_state.last_input_key = ()  # or the retry would find nothing to do, and leave the old status
+            raise
         return requeue_after_s
 
     async def _find_awaited_update(self, sync: Sync) -> SyncOutcome | None:
@@ -163,14 +168,23 @@ class SyncReconciler:
         if waits:
             sync_state.handled_request, sync_state.last_input_key = requested, ()
             return replace(waits, revision=revision.commit, requested=new_request), DEPENDENCY_POLL_S
-        if not new_request and is_up_to_date(self._deps, sync, revision, sync_state):
+        return await self._reconcile_revision(sync, obj, revision, sync_state, forced=bool(new_request))
+
+    async def _reconcile_revision(
+        self, sync: Sync, obj: JsonObject, revision: AcceptedRevision, sync_state: SyncState, *, forced: bool
+    ) -> tuple[SyncOutcome | None, float | None]:
+        if not forced and is_up_to_date(self._deps, sync, revision, sync_state):
             return None, max(0.0, sync_state.next_resync_s - self._deps.clock.boot_s())
         await self._add_finalizer(obj)
+        if not forced and (carried := await carry_outcome(self._deps, sync, revision, sync_state)) is not None:
+            return carried, max(0.0, sync_state.next_resync_s - self._deps.clock.boot_s())
+        sync_state.settled = None
         request = ReconcileRequest(
-            sync, obj, revision, sync_state, forced=bool(new_request), report_progress=self._report_progress
+            sync, obj, revision, sync_state, forced=forced, report_progress=self._report_progress
         )
         outcome, requeue_after_s = await run_pipeline(self._deps, request)
-        sync_state.handled_request = requested
+        record_outcome(sync, revision, sync_state, outcome)
+        sync_state.handled_request = get_reconcile_request(obj)
         return outcome, requeue_after_s
 
     async def _report_progress(self, sync: Sync, obj: JsonObject, outcome: SyncOutcome) -> None:

@@ -16,7 +16,8 @@ from gitops_ctl.sync.model import (
     LiveView,
     ObjectHealth,
 )
-from gitops_ctl.sync.status import DriftReport
+from gitops_ctl.sync.status import DriftReport, SyncOutcome
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 
 @dataclass(slots=True)
@@ -64,6 +65,7 @@ class SyncState:
         has_pending: the last reconcile left unhealthy or terminating objects.
         depends_on_others: the last reconcile depended on what other Syncs declare.
         last_input_key: the input key of the last completed reconcile.
+        settled: the last revision and its result, if that can be carried over to a commit that changes nothing.
         next_resync_s: when the next reconcile is due.
     """
 
@@ -91,6 +93,7 @@ class SyncState:
     has_pending: bool = False
     depends_on_others: bool = False
     last_input_key: tuple[object, ...] = ()
+    settled: tuple[AcceptedRevision, SyncOutcome] | None = None
     next_resync_s: float = 0.0
     handled_request: str = ""
 

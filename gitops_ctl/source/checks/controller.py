@@ -113,7 +113,7 @@ class ChecksController(ManagedController):
         for side in (change.old, change.new):
             if side is not None:
                 # A reconcile looks at every Sync, and one commit changes the status of each: coalesce the changes.
-                self._enqueue(_get_source_key(side.value), delay_s=len(self._syncs.cache) // 10 * 0.01)
+                self._enqueue(_get_source_key(side.value), delay_s=len(self._syncs.cache) // 10 * 0.03)
 
     def _enqueue(self, source: NamespacedName, *, delay_s: float = 0.0) -> None:
         if self._sources.cache.get(source) is None:

@@ -3,18 +3,20 @@
 from dataclasses import replace
 from datetime import UTC, datetime
 from pathlib import Path
+from unittest import mock
 
 import pytest
 
-from gitops_ctl.core.errors import NotFound
+from gitops_ctl.core.errors import NotFound, Unavailable
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.documents.loader import DocumentKey
 from gitops_ctl.kube.runtime.cache import Cache, CacheChange, CacheEntry
+from gitops_ctl.sync import reconciler
 from gitops_ctl.sync.desired.changes import RevisionChanges, collect_changes
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.trust.provenance import AcceptedRevision, FieldOrigin, Provenance
 from tests.doubles.apiserver import FakeApiServer
-from tests.support.sync.harness import document, fake_bench
+from tests.support.sync.harness import document, fake_bench, until
 
 SOURCE = NamespacedName("team", "network")
 NOW = datetime(2026, 11, 30, tzinfo=UTC)
@@ -49,6 +51,61 @@ async def test_only_the_sync_of_the_changed_directory_loads_applies_and_emits(tm
             assert sorted(calls.values()) == [1, len(names)], calls
             live = await site.admin.get(f"/api/v1/namespaces/{site.namespace}/configmaps/{changed}")
             assert live["data"] == {"value": "2"}
+
+
+@pytest.mark.parametrize(
+    ("spec", "runs"),
+    [({}, 0), ({"drift": "Report"}, 0), ({"wait": True}, 1)],
+    ids=["plain", "reports drift", "checks health"],
+)
+async def test_only_a_result_without_other_inputs_is_carried_over(tmp_path, monkeypatch, spec, runs):
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+        site.push({"north/a.yaml": config_map("north", "1")})
+        await site.sync(path="north", targetNamespace=site.namespace, **spec)
+        before = await site.until_ready()
+        await site.until_idle()
+        pipeline = mock.AsyncMock(side_effect=reconciler.run_pipeline)
+        monkeypatch.setattr(reconciler, "run_pipeline", pipeline)
+        site.push({"south/a.yaml": config_map("south", "1")})
+        after = await site.until_ready()
+        assert pipeline.await_count == runs
+        assert (after["counts"], after["inventory"]) == (before["counts"], before["inventory"])
+
+
+async def test_drift_that_coincides_with_an_unrelated_commit_is_repaired(tmp_path):
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+        site.push({"north/a.yaml": config_map("north", "1")})
+        await site.sync(path="north", targetNamespace=site.namespace)
+        await site.until_ready()
+        await site.until_idle()
+        path = f"/api/v1/namespaces/{site.namespace}/configmaps/north"
+        commit = site.repo.commit({"south/a.yaml": config_map("south", "1")})
+        await site.admin.patch_merge(path, {"data": {"value": "edited"}}, manager="editor")
+        site.publish(commit)
+
+        async def is_repaired():
+            return (await site.admin.get(path))["data"] == {"value": "1"}
+
+        await until(is_repaired, what="the value is back")
+
+
+async def test_a_status_write_that_fails_is_repeated(tmp_path, monkeypatch):
+    async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
+        site.push({"north/a.yaml": config_map("north", "1")})
+        await site.sync(path="north", targetNamespace=site.namespace)
+        await site.until_ready()
+        await site.until_idle()
+        errors, write = [Unavailable("the server is restarting")], reconciler.write_status
+
+        async def fail_once(*arguments, **options):
+            if errors:
+                raise errors.pop()
+            return await write(*arguments, **options)
+
+        monkeypatch.setattr(reconciler, "write_status", fail_once)
+        site.push({"south/a.yaml": config_map("south", "1")})
+        await site.until_ready(timeout_s=20)  # less than the delay of the reconcile that follows an apply
+        assert not errors
 
 
 @pytest.mark.parametrize(
