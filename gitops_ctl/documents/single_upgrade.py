@@ -7,13 +7,15 @@ It drops only the two deprecated fields. Approvals and controls keep their point
 edit either form. Unknown fields stay too, for the rollout's schema to report.
 """
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from typing import Final
 
 from gitops_ctl.api.cisco.placeholders import UNSPECIFIED
 from gitops_ctl.api.names import OPS_GROUP
+from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.documents.shape import ObjectDiagnostic
 
 UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
 
@@ -23,6 +25,7 @@ _PLAN_FIELDS: Final = (
     *("requestedBy", "requestedAt", "targetVersion", "strategy", "rollbackOnFailure", "maintenanceWindow"),
     *("installTimeoutSeconds", "rebootTimeoutSeconds", "workloads", "health"),
 )
+_UNSUPPORTED_SOURCES: Final = ("configMapRef", "preinstalled", "deviceFile", "localPath")
 _SOURCE_POINTERS: Final = (
     ("/spec/plan/targets/device", "/spec/deviceRef/name"),
     ("/spec/plan/canaries/0/devices/0", "/spec/deviceRef/name"),
@@ -66,6 +69,25 @@ def _build_image(source: Mapping[str, JsonValue]) -> JsonObject:
     location = {name: value for name, value in source.items() if name != "sha256"}
     digest = {"sha256": source["sha256"]} if "sha256" in source else {}
     return {**digest, "imageFamily": UNSPECIFIED, "sources": [{"name": "default", "priority": 0, **location}]}
+
+
+def check_converted(rollout: JsonObject) -> Iterator[ObjectDiagnostic]:
+    """Yield the errors that the rollout's schema would report in terms that the author did not write."""
+    plan, at = get_object(rollout, "spec", "plan"), "/spec/plan/image/sources/0"
+    (source,) = get_objects(plan, "image", "sources")
+    if get_object(plan, "targets").get("device") == "":
+        yield ObjectDiagnostic(
+            ErrorCode.SCHEMA, "deviceRef.name is required", "/spec/plan/targets", "name a CiscoDevice"
+        )
+    hint = "give an https or sftp url and its sha256"
+    if unsupported := [name for name in _UNSUPPORTED_SOURCES if name in source]:
+        message = f"imageSource.{unsupported[0]} is not supported"
+        yield ObjectDiagnostic(ErrorCode.RULE, message, f"{at}/{unsupported[0]}", hint)
+    elif not get_str(source, "url").startswith(("https://", "sftp://")):
+        yield ObjectDiagnostic(ErrorCode.RULE, "imageSource needs an https or sftp url", f"{at}/url", hint)
+    elif get_str(source, "url").startswith("sftp://") != ("urlSecretRef" in source):
+        message = "an sftp url needs urlSecretRef, and an https url must not have it"
+        yield ObjectDiagnostic(ErrorCode.SCHEMA, message, f"{at}/urlSecretRef")
 
 
 def to_source_pointer(pointer: str) -> str:

@@ -24,6 +24,7 @@ from gitops_ctl.documents.rules.references import ReferenceNode, check_reference
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog
 from gitops_ctl.documents.schemas.own_kinds import check_own_kind
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, ObjectDiagnostic
+from gitops_ctl.documents.single_upgrade import check_converted
 
 _SOURCE = GroupKind(GROUP, "GitSource")
 
@@ -47,6 +48,8 @@ class DocumentChecker:
         self, document: Document, *, before: JsonObject | None = None, namespaces: Sequence[str] = ()
     ) -> list[Diagnostic]:
         """Validate a document. `before` is its accepted version; `namespaces` are its Syncs' target namespaces."""
+        if document.is_converted and (written := list(check_converted(document.tree))):
+            return list(map(document.to_diagnostic, written))
         document = _fill_identity_fields(document, before=before)
         problems = self.catalog.check(document)
         if not any(problem.is_error for problem in problems):

@@ -54,6 +54,8 @@ def test_the_conversion_that_old_verdicts_depend_on_does_not_change():
         ("17.18.03\n", "17.06.05\n", "/spec/targetVersion", 9),
         ("https:", "tftp:", "/spec/imageSource/url", 7),
         ("url: https:", "localPath: flash:", "/spec/imageSource/localPath", 7),
+        ("https:", "sftp:", "/spec/imageSource/urlSecretRef", 6),
+        ("  deviceRef: {name: access-a1}\n", "", "/spec/deviceRef", 4),
         ("sha256: 6f", "sha256: x", "/spec/imageSource/sha256", 8),
         ("{name: access-a1}", "{name: Access}", "/spec/deviceRef/name", 5),
         ("{name: access-a1}", "{name: access-a1, namespace: other}", "/spec/deviceRef", 5),
