@@ -312,7 +312,7 @@ async def test_an_unreachable_target_is_a_problem_and_nothing_is_concluded(run: 
     run.harness.operation(LOOK)
     run.harness.status(CLUSTER_PATH, {"cni": {"kubeProxy": "replaced", "observedMode": "replaced"}})
 
-    async def failing(*, nodes: Any) -> Any:
+    async def failing(*, nodes: Any, helm: bool) -> Any:
         return TargetSnapshot(run.clock.boot_s(), problem=error_to_problem(run.harness.target.failure))
 
     run.harness.target.observe = failing
