@@ -187,7 +187,7 @@ def render_telemetry() -> str:
         "",
         "A GitSource or Sync gets one Event per state change. Its reason is that of the changed condition, or `Accepted`",
         "for a new accepted commit, or `Recovered` for a recovery commit. Repeats within a minute are aggregated into",
-        "one Event.",
+        "one Event. A commit that changes none of a Sync's objects updates its status without an Event.",
         "",
     ]
     return "\n".join(lines)

@@ -60,7 +60,7 @@ async def test_diff_renders_with_the_settings_in_the_checkout(site: SyncHarness)
     assert await actions(site, "app") == {"new-b": "create"}
 
 
-async def test_an_object_that_moves_into_a_base_of_a_failing_render_is_kept(site: SyncHarness) -> None:
+async def test_a_failing_render_keeps_every_object_that_it_may_declare_under_any_name(site: SyncHarness) -> None:
     site.push({"site/gone.yaml": site.config_map("gone")})
     await site.until_ready()
     files = {
@@ -70,7 +70,7 @@ async def test_an_object_that_moves_into_a_base_of_a_failing_render_is_kept(site
         "base/a.yaml": site.config_map("a"),
     }
     site.repo.commit(files, delete=["site/a.yaml", "site/gone.yaml"])
-    assert await actions(site) == {"site": "same", "app": "create", "a": "kept", "gone": "prune"}
+    assert await actions(site) == {"site": "same", "app": "create", "a": "kept", "gone": "kept"}
 
 
 def test_a_setting_that_the_document_leaves_out_goes_only_when_nobody_else_has_it() -> None:

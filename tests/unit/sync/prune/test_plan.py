@@ -17,6 +17,7 @@ from gitops_ctl.sync.prune.plan import (
     classify_candidates,
     compute_set_digest,
     find_candidates,
+    find_in_doubt,
     get_propagation,
     list_hidden,
     list_ignored,
@@ -206,3 +207,9 @@ def test_a_namespace_and_a_definition_go_when_all_that_they_hold_goes() -> None:
     shown = {item: live(item) for item in (SPACE, DEFINITION, VLAN)}
     result = sort(shown, declared=[elsewhere], get_plural=lambda kind: f"{kind.kind.lower()}s")
     assert {item.entry for item in result.to_delete} == shown.keys()
+
+
+def test_a_failed_render_keeps_everything_but_rbac_objects() -> None:
+    kinds = (("apps", "Deployment"), ("rbac.authorization.k8s.io", "RoleBinding"))
+    entries = [InventoryEntry(ObjectId(*kind, "lab", "a"), "v1", "uid", "", "", "site/a.yaml") for kind in kinds]
+    assert find_in_doubt(entries, states=[DesiredState({}, is_unrendered=True)]) == {entries[0].id}
