@@ -154,7 +154,8 @@ async def empty_manager(report: Report, sizes: Sizes, directory: Path) -> None:
 
 async def write_cost(report: Report, sizes: Sizes, directory: Path) -> None:
     async with start_environment(directory) as made:
-        await measure_write_cost(made, report, count=sizes.of(2000), rounds=sizes.rounds)
+        # Many short rounds, because the differences are smaller than the drift of the machine's speed.
+        await measure_write_cost(made, report, count=sizes.of(1000), rounds=sizes.rounds * 2)
 
 
 async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> None:

@@ -84,7 +84,7 @@ class MemoryEnvironment:
         self._asked = self._metrics = ""
         self.url = ""
         self.baseline = Usage(0.0, 0.0)
-        """The usage of the manager that adopted the first device of each namespace."""
+        """The usage of a manager that has reconciled a fleet of one device per namespace."""
 
     async def start(self) -> None:
         """Create the fleet and let a manager adopt it, then stop that manager."""
@@ -101,6 +101,9 @@ class MemoryEnvironment:
         (self.directory / "kubeconfig").write_text(json.dumps(_kubeconfig(self.url)))
         await self.start_manager()
         await self._until_ready(self.site.namespaces)
+        await self.stop_manager()
+        await self.start_manager()
+        await wait_for_reconciles(self._metrics, self.site.namespaces)
         self.baseline = measure_usage(self.manager_pid)
         await self.stop_manager()
         await self.ask("POST", "/multiply")
