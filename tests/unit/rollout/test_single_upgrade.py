@@ -14,6 +14,9 @@ from gitops_ctl.rollout.plan.freeze import freeze
 from gitops_ctl.rollout.plan.problem import PlanReason
 from tests.support.api.documents import DIGEST
 from tests.support.rollout.planning import NOW, fleet, given, rollout
+from tests.support.rollout.simulation.environment import RolloutSimulation
+from tests.support.rollout.simulation.worker import NEW, OLD
+from tests.support.simulation.loop import run_virtually
 from tests.support.trust.scenario import DEFAULT_RULES, TrustScenario, usual_team
 from tests.unit.rollout.validation.test_rules import CHECKER
 
@@ -119,6 +122,14 @@ def test_only_the_named_device_is_frozen_and_its_name_is_hashed():
     (target,) = freeze(given(fleet(3), plan=plan_for("edge-2"))).targets
     assert (target.device_name, target.wave, target.image_family, target.cohort) == ("edge-2", 0, "cat9k", "c9300")
     assert order_plan(plan_for("edge-2")["spec"]["plan"])["targets"]["device"] == "edge-2"
+
+
+def test_the_manager_and_the_worker_upgrade_that_device_and_no_other():
+    plan = plan_for("edge-2")["spec"]["plan"]
+    simulation = RolloutSimulation(2, **{name: plan[name] for name in ("targets", "canaries", "pauseAfterCanary")})
+    run_virtually(simulation.finish())
+    running = {name: switch.read()["running"] for name, switch in simulation.switches.items()}
+    assert (simulation.status["phase"], running) == ("Succeeded", {"edge-1": OLD, "edge-2": NEW})
 
 
 def test_an_absent_device_is_not_planned():
