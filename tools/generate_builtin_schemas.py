@@ -3,7 +3,8 @@
     python tools/generate_builtin_schemas.py --kubectl PATH --kubeconfig FILE
 
 For every kind that the server serves and that can be applied: its schema, its scope, and the definitions that it needs,
-without texts.  Lists keep their type and their keys.  The file is the same for the same server version.
+without texts.  Lists keep their type and their keys.  The file is the same for the same server version.  The server
+needs `NEWEST_OPTIONS` of tests/support/cluster/control_plane.py, for the kinds behind feature gates.
 """
 
 import argparse

@@ -21,9 +21,9 @@ from gitops_ctl.documents.schemas.server_rules import check_server_rules
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, ObjectDiagnostic
 
 _REMOVED_GROUP = "extensions"
+"""Its kinds moved to other groups, and Kubernetes 1.22 stopped serving it."""
 _GATED_KINDS = frozenset({("scheduling.k8s.io", "Workload"), ("scheduling.k8s.io", "PodGroup")})
 """Kinds that a cluster serves only with feature gates, in a version that changes with each release."""
-"""Its kinds moved to other groups, and Kubernetes 1.22 stopped serving it."""
 
 
 class SchemaCatalog:
@@ -124,7 +124,11 @@ class SchemaCatalog:
         if (gvk.group, gvk.kind) in _GATED_KINDS:
             hint = "the cluster needs the feature gate GenericWorkload and this API version in --runtime-config"
             return ObjectDiagnostic(
-                ErrorCode.KIND_UNKNOWN, f"only the server validates {gvk}", "/kind", hint, "warning"
+                ErrorCode.KIND_UNKNOWN,
+                f"there is no schema for {gvk}, so only the server finds unknown fields",
+                "/kind",
+                hint,
+                "warning",
             )
         builtin = load_builtin_kinds()
         is_builtin = gvk.group in builtin.groups or gvk.group == _REMOVED_GROUP

@@ -12,6 +12,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.schemas.pod_groups import check_pod_groups
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _Steps: TypeAlias = tuple[str, ...]
@@ -57,6 +58,7 @@ def check_server_rules(obj: JsonObject, gvk: GroupVersionKind, *, is_custom: boo
     yield from _check_metadata(obj, ("metadata",))
     if fields := _DATA.get(str(gvk)):
         yield from _check_data(obj, fields)
+    yield from check_pod_groups(obj, gvk)
     if kind == _SERVICE:
         yield from _check_labels(obj, ("spec", "selector"))
     if kind in _POD_TEMPLATES:

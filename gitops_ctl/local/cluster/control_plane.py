@@ -57,6 +57,8 @@ class ControlPlaneOptions:
         service_range: CIDR range of Services.
         event_ttl: how long Events are kept.
         start_timeout_s: time limit for the whole start.
+        feature_gates: gates to enable in all components.
+        api_versions: API versions to serve that are off by default.
     """
 
     audit: bool = False
@@ -67,6 +69,8 @@ class ControlPlaneOptions:
     service_range: str = "10.0.0.0/24"
     event_ttl: str = "1h"
     start_timeout_s: float = 90.0
+    feature_gates: tuple[str, ...] = ()
+    api_versions: tuple[str, ...] = ()
 
 
 class ControlPlane:
@@ -286,6 +290,8 @@ class ControlPlane:
         if self._binaries.has_old_etcd:
             # Streaming lists wait for progress notifications that this etcd does not send.
             flags["feature-gates"] = "WatchList=false"
+        if self._options.api_versions:
+            flags["runtime-config"] = ",".join(f"{version}=true" for version in self._options.api_versions)
         return self._build_spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._configure_audit())
 
     def _configure_audit(self) -> dict[str, object]:
@@ -333,7 +339,8 @@ class ControlPlane:
         return self._build_spec("kube-scheduler", self._binaries.kube_scheduler, flags)
 
     def _build_spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
-        argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()))
+        gates = (f"--feature-gates={gate}=true" for gate in self._options.feature_gates if name.startswith("kube-"))
+        argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()), *gates)
         environment = {**GO_GC_ENVIRONMENT, **get_timer_slack_environment()}
         return ProcessSpec(name, argv, self.directory.logs / f"{name}.log", environment=environment)
 

@@ -49,6 +49,9 @@ _STAGES: Final[Mapping[GroupKind, ApplyStage]] = {
     VOLUME: ApplyStage.CONFIGURATION,
     CLAIM: ApplyStage.CONFIGURATION,
     GroupKind("networking.k8s.io", "IngressClass"): ApplyStage.CONFIGURATION,
+    # Admission rejects a PodGroup whose Workload does not exist yet.
+    GroupKind("scheduling.k8s.io", "Workload"): ApplyStage.POLICIES,
+    GroupKind("scheduling.k8s.io", "PodGroup"): ApplyStage.CONFIGURATION,
     GroupKind("", "Pod"): ApplyStage.WORKLOADS,
     GroupKind("", "ReplicationController"): ApplyStage.WORKLOADS,
     GroupKind("admissionregistration.k8s.io", "MutatingWebhookConfiguration"): ApplyStage.WEBHOOKS,

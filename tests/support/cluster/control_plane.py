@@ -15,7 +15,7 @@ import ssl
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
 from contextlib import AsyncExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any, Protocol
@@ -31,6 +31,12 @@ from gitops_ctl.local.supervisor import SupervisorJob, start_supervisor
 
 _RUNNER = "GITOPS_CTL_TEST_RUNNER"
 OPTIONS = ControlPlaneOptions(audit=True, durable=False, event_ttl="10m")
+NEWEST_OPTIONS = replace(
+    OPTIONS,
+    feature_gates=("GenericWorkload", "GangScheduling", "TopologyAwareWorkloadScheduling"),
+    api_versions=("scheduling.k8s.io/v1alpha2",),
+)
+"""It serves native Workloads and PodGroups, whose schemas are bundled too."""
 
 
 @dataclass(frozen=True)
@@ -154,17 +160,19 @@ def newest_control_plane(tmp_path_factory: pytest.TempPathFactory, worker_id: st
     """The newest supported Kubernetes, which has to be compiled: only for tests that depend on its version."""
     base = tmp_path_factory.getbasetemp()
     shared = base if worker_id == "master" else base.parent
-    return asyncio.run(_shared_control_plane(shared / "newest-control-plane", build_binaries))
+    return asyncio.run(_shared_control_plane(shared / "newest-control-plane", build_binaries, NEWEST_OPTIONS))
 
 
-async def _shared_control_plane(directory: Path, find: Callable[..., Awaitable[Binaries]]) -> ControlPlaneHandle:
+async def _shared_control_plane(
+    directory: Path, find: Callable[..., Awaitable[Binaries]], options: ControlPlaneOptions = OPTIONS
+) -> ControlPlaneHandle:
     folder = SystemDirectory(directory)
     with directory.with_suffix(".lock").open("ab") as lock:
         await asyncio.to_thread(fcntl.flock, lock, fcntl.LOCK_EX)
         binaries = await find(progress=LineProgress(sys.__stderr__ or sys.stderr))
         state = folder.state()
         if state is None:
-            job = SupervisorJob(directory, binaries, OPTIONS, owner=int(os.environ[_RUNNER]))
+            job = SupervisorJob(directory, binaries, options, owner=int(os.environ[_RUNNER]))
             state = await start_supervisor(job, clock=SystemClock())
     return ControlPlaneHandle(folder, state, binaries)
 

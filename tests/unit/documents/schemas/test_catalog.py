@@ -138,13 +138,23 @@ def test_a_lenient_catalog_leaves_to_a_newer_server_what_it_may_know():
         ("v1", "ConfigMapp", "error"),
         ("gitops-ctl.dev/v1alpha1", "Synk", "error"),
         ("cert-manager.io/v1", "Certificate", "warning"),
-        ("scheduling.k8s.io/v1beta1", "PodGroup", "warning"),
         ("scheduling.k8s.io/v1beta1", "PodGroupp", "error"),
     ],
 )
 def test_an_unknown_kind_is_an_error_where_the_group_is_known_as_a_whole(api_version, kind, severity):
     (problem,) = check(document(f"apiVersion: {api_version}\nkind: {kind}\nmetadata: {{name: a}}\n"))
     assert (problem.code, problem.severity, problem.line) == (ErrorCode.KIND_UNKNOWN, severity, 2)
+
+
+@pytest.mark.parametrize(("count", "errors"), [(2, []), (0, ["/spec/schedulingPolicy/gang/minCount"])])
+def test_a_pod_group_of_a_newer_release_is_checked_without_a_schema(count, errors):
+    head = "apiVersion: scheduling.k8s.io/v1beta1\nkind: PodGroup\nmetadata: {name: a}\n"
+    *problems, last = check(document(f"{head}spec: {{schedulingPolicy: {{gang: {{minCount: {count}}}}}}}\n"))
+    assert ([item.pointer for item in problems], last.code, last.severity) == (
+        errors,
+        ErrorCode.KIND_UNKNOWN,
+        "warning",
+    )
 
 
 @pytest.mark.parametrize(

@@ -23,6 +23,8 @@ ACCOUNT = NamespacedName("team", "applier")
         ("ClusterRole.rbac.authorization.k8s.io", ApplyStage.RBAC),
         ("ConfigMap", ApplyStage.CONFIGURATION),
         ("Secret", ApplyStage.CONFIGURATION),
+        ("Workload.scheduling.k8s.io", ApplyStage.POLICIES),
+        ("PodGroup.scheduling.k8s.io", ApplyStage.CONFIGURATION),
         ("Deployment.apps", ApplyStage.WORKLOADS),
         ("CronJob.batch", ApplyStage.WORKLOADS),
         ("CiscoDevice.cisco.vk", ApplyStage.CUSTOM),
