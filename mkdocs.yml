@@ -81,6 +81,8 @@ nav:
           - howto/follow-a-rollout.md
           - howto/drain.md
           - howto/release-a-device.md
+          - howto/upgrade-one-device.md
+          - howto/verify-cabling.md
           - howto/one-switch-upgrade.md
       - Talos and Cilium:
           - howto/cluster-worker.md

@@ -8,7 +8,7 @@ from gitops_ctl.cli.demo.driver import require
 from gitops_ctl.cli.demo.repository import PLATFORM
 from gitops_ctl.cli.demo.runner import Step
 from gitops_ctl.cli.demo.topology.environment import QUEUE, TRAINING, TopologyDriver
-from gitops_ctl.cli.demo.topology.model import admit_model, commit_model
+from gitops_ctl.cli.demo.topology.model_deployment import admit_model, commit_model
 from gitops_ctl.cli.demo.topology.repository import NODES, SNAPSHOT_FILE, SOURCE_FILE, add_racks
 from gitops_ctl.cli.scheduling.inputs import kueue_path
 from gitops_ctl.core.conditions import get_condition, is_true
