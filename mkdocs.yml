@@ -74,6 +74,7 @@ nav:
       - Software rollouts:
           - howto/managed-topology.md
           - howto/app-hosting.md
+          - howto/pod-groups.md
           - howto/fleet-policy.md
           - howto/rights-for-rollouts.md
           - howto/images-for-switches.md
@@ -82,8 +83,8 @@ nav:
           - howto/drain.md
           - howto/release-a-device.md
           - howto/upgrade-one-device.md
-          - howto/verify-cabling.md
           - howto/one-switch-upgrade.md
+          - howto/verify-cabling.md
       - Talos and Cilium:
           - howto/cluster-worker.md
           - howto/cilium-values.md
