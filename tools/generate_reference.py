@@ -136,6 +136,7 @@ _FAMILIES = {
     11: "Commit verification and authorization",
     20: "The API server",
     21: "Syncs and held objects",
+    22: "Shards",
     30: "Git servers and forges",
     40: "Talos machines",
     41: "Network devices",
