@@ -12,6 +12,8 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import get_app_name, get_container_id
 from gitops_ctl.fleet.handoff import NODE_MARKER, REQUEST, HandoffPhase, get_handoff_phase
 from gitops_ctl.managed_topology.devices.plan.handoff import RELEASED, check_request, find_rollout_blocker
+from gitops_ctl.sync.health.kstatus import compute_health
+from gitops_ctl.sync.model import CURRENT
 from tests.support.api.rollouts import a_device
 from tests.support.device.workers import WorkerHarness, in_planes
 from tests.support.managed_topology.harness import DEVICES, LEASES, LEAVES, NODES, DeviceHarness, with_device_harness
@@ -205,3 +207,30 @@ def test_check_accepts_the_request_of_the_how_to_and_names_the_place_of_a_wrong_
     device["metadata"]["annotations"] = {REQUEST: "true"}
     pointer = "/metadata/annotations/topology.cisco.vk~1request-legacy-handoff"
     assert [item[:2] for item in said(device)] == [(ErrorCode.HANDOFF_REJECTED.reason, pointer)]
+
+
+def test_a_released_device_stays_healthy_for_its_sync_when_its_spec_changes() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await begin(harness)
+        await request(harness)
+        assert await read_state(harness) == DONE
+        await harness.admin.patch_merge(f"{DEVICES}/access-1", {"spec": {"address": "192.0.2.99"}})
+        await harness.clock.sleep(40.0)
+        assert compute_health(await harness.seen()) == CURRENT
+
+    with_device_harness(scenario)
+
+
+def test_the_conditions_that_the_next_owner_writes_on_a_device_that_was_never_enrolled_stay() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        await harness.policy()
+        await harness.device(annotations={REQUEST: "of-a-lost-cluster"})
+        await harness.start()
+        assert await read_state(harness) == (HandoffPhase.COMPLETE, "True/NotEnrolled")
+        (own,) = (await harness.seen())["status"]["conditions"]
+        foreign = {"status": {"conditions": [own | {"type": "Ready", "reason": "Connected"}]}}
+        await harness.admin.patch_merge(f"{DEVICES}/access-1", foreign, subresource="status")
+        await harness.clock.sleep(40.0)
+        assert (await harness.seen())["status"] == foreign["status"]
+
+    with_device_harness(scenario)

@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import Condition, merge_conditions
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import hosts_apps, is_device_clean, is_run_by_worker
@@ -95,17 +95,21 @@ def plan_record(device: JsonObject, phase: HandoffPhase, *, now: datetime) -> Js
 
 
 def plan_not_enrolled(device: JsonObject, *, now: datetime) -> JsonObject | None:
-    """Return the status patch for a device that had the request from the start, or None if it says so already."""
+    """Return the status patch for a device that had the request from the start, or None if it has conditions.
+
+    They are this one, or those of the device's next owner.
+    """
+    if get_objects(device, "status", "conditions"):
+        return None
     message = f"the device is not managed while it has the annotation {REQUEST}"
     conditions = _build_conditions(device, Condition(RELEASED, "True", DeviceReason.NOT_ENROLLED, message), now=now)
-    if get_object(device, "status").get("conditions") == conditions:
-        return None
     return {"status": {"conditions": conditions}}
 
 
 def _build_conditions(device: JsonObject, condition: Condition, *, now: datetime) -> list[JsonValue]:
-    generation = get_int(device, "metadata", "generation")
-    return [*merge_conditions(get_object(device, "status"), desired=(condition,), generation=generation, now=now)]
+    """The condition names no generation. It is never renewed, so a Sync would wait for it after a change of the spec."""
+    (entry,) = merge_conditions(get_object(device, "status"), desired=(condition,), generation=0, now=now)
+    return [{name: value for name, value in entry.items() if name != "observedGeneration"}]
 
 
 def plan_node_release(node: JsonObject) -> JsonObject | None:
