@@ -12,8 +12,9 @@ from gitops_ctl.cli.scheduling.files import load_objects
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.fleet.device import Device, decode_device
+from gitops_ctl.fleet.health import is_in_fleet
 from gitops_ctl.fleet.names import POLICY_KEY
-from gitops_ctl.fleet.policy.evaluate import matches_fleet, parse_policy
+from gitops_ctl.fleet.policy.evaluate import parse_policy
 from gitops_ctl.rollout.graph.compare import GraphReport, Severity, compare_graph
 from gitops_ctl.rollout.graph.declared import GRAPH_KEY, DeclaredGraph, parse_graph
 
@@ -46,7 +47,7 @@ def graph(
     data = get_object(config_map, "data")
     fleet = parse_policy(get_str(data, POLICY_KEY))
     declared = parse_graph(get_str(data, GRAPH_KEY)) if GRAPH_KEY in data else DeclaredGraph({}, ())
-    members = [item for item in devices if matches_fleet(fleet, item.labels) and item.retired is None]
+    members = [item for item in devices if is_in_fleet(item, fleet)]
     report = compare_graph(declared, members, now=SystemClock().wall(), freshness_s=fleet.health_freshness_s)
     is_table = output in (OutputFormat.TABLE, OutputFormat.WIDE)
     if report.findings or not is_table:

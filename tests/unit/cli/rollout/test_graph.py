@@ -10,6 +10,7 @@ import yaml
 from gitops_ctl.cli.main import run
 from gitops_ctl.device.operational.model import Connectivity, DeviceReading, Neighbor
 from gitops_ctl.device.operational.network_sample import SampleCollector, SampleRun, build_sample
+from gitops_ctl.fleet.handoff import RECORD, RECORDED_BY
 from gitops_ctl.rollout.graph.compare import is_same_interface
 from tests.support.rollout.admission_harness import ACCOUNTS
 from tests.support.rollout.cluster import rollout_server, talking_to
@@ -154,3 +155,9 @@ def test_check_refuses_an_invalid_graph_with_its_place(old, new, place):
         "/data/graph.json",
         f"graph.json{place}",
     )
+
+
+def test_a_released_device_is_not_in_the_fleet(verify):
+    released = a_switch(3, age_s=4000)
+    released["status"][RECORD] = {"recordedBy": RECORDED_BY, "phase": "Complete"}
+    assert list_findings(verify(a_switch(1, TO_SECOND, TO_CORE), a_switch(2, TO_FIRST), released)) == (0, [])
