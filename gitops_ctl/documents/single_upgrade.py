@@ -15,6 +15,7 @@ from gitops_ctl.api.names import OPS_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
@@ -25,7 +26,9 @@ _PLAN_FIELDS: Final = (
     *("requestedBy", "requestedAt", "targetVersion", "strategy", "rollbackOnFailure", "maintenanceWindow"),
     *("installTimeoutSeconds", "rebootTimeoutSeconds", "workloads", "health"),
 )
-_UNSUPPORTED_SOURCES: Final = ("configMapRef", "preinstalled", "deviceFile", "localPath")
+_UNSUPPORTED_SOURCES: Final = ("configMapRef", "preinstalled", "deviceFile", "localPath", "catalystCenter")
+_ROLLOUT_SOURCE_FIELDS: Final = {"name": "default", "priority": 0, "deviceSelector": None}
+"""The fields that only a rollout's source has, with the values that the conversion gives them."""
 _SOURCE_POINTERS: Final = (
     ("/spec/plan/targets/device", "/spec/deviceRef/name"),
     ("/spec/plan/canaries/0/devices/0", "/spec/deviceRef/name"),
@@ -79,6 +82,13 @@ def check_converted(rollout: JsonObject) -> Iterator[ObjectDiagnostic]:
         yield ObjectDiagnostic(
             ErrorCode.SCHEMA, "deviceRef.name is required", "/spec/plan/targets", "name a CiscoDevice"
         )
+    for name in get_object(plan, "targets", "deviceRef"):
+        pointer = format_pointer(("spec", "plan", "targets", "deviceRef", name))
+        hint = "remove it: the device is in the document's namespace, and only its name is needed"
+        yield ObjectDiagnostic(ErrorCode.SCHEMA, f"unknown field {name}", pointer, hint)
+    for name, implied in _ROLLOUT_SOURCE_FIELDS.items():
+        if source.get(name) != implied:
+            yield ObjectDiagnostic(ErrorCode.SCHEMA, f"unknown field {name}", f"{at}/{name}", "remove it")
     hint = "give an https or sftp url and its sha256"
     if unsupported := [name for name in _UNSUPPORTED_SOURCES if name in source]:
         message = f"imageSource.{unsupported[0]} is not supported"
