@@ -39,7 +39,5 @@ def _check_trust_policy(document: Document) -> Iterator[ObjectDiagnostic]:
             HINT,
             severity="warning",
         )
-    for rule, message in shadowed_rules.find_shadowed_rules(policy):
-        yield ObjectDiagnostic(
-            ErrorCode.RULE, message, f"/rules/{rule.number - 1}", shadowed_rules.HINT, severity="warning"
-        )
+    for rule, message, hint in shadowed_rules.find_ineffective_rules(policy):
+        yield ObjectDiagnostic(ErrorCode.RULE, message, f"/rules/{rule.number - 1}", hint, severity="warning")

@@ -106,8 +106,8 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Output
     write_result(_build_result(policy, commit=commit, lockout=lockout_reason), form=output)
     if lockout_reason:
         echo(f"warning: the policy could never be changed again: {lockout_reason}; {HINT}", err=True)
-    for _, message in shadowed_rules.find_shadowed_rules(policy):
-        echo(f"warning: {message}; {shadowed_rules.HINT}", err=True)
+    for _, message, hint in shadowed_rules.find_ineffective_rules(policy):
+        echo(f"warning: {message}; {hint}", err=True)
 
 
 trust.add_command(add)

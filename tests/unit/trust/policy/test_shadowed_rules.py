@@ -50,3 +50,14 @@ def test_trust_show_does_not_call_its_commit_the_root(tmp_path, capsys) -> None:
     scenario = TrustScenario.begin(tmp_path / "repo", policy_with())
     assert run(["trust", "show", "-C", str(scenario.repo.path)]) == 0
     assert capsys.readouterr().out.startswith(f"commit:         {scenario.root.commit}\n")
+
+
+UPGRADE, ROLLOUT = "IOSXESoftwareUpgrade.ops.cisco.vk", "IOSXESoftwareRollout.ops.cisco.vk"
+
+
+@pytest.mark.parametrize("command", ["check", "trust show"])
+@pytest.mark.parametrize(("kinds", "warns"), [([UPGRADE, "Secret"], True), ([UPGRADE, ROLLOUT], False)])
+def test_a_rule_for_upgrades_must_name_rollouts(tmp_path, monkeypatch, capsys, command, kinds, warns) -> None:
+    monkeypatch.chdir(TrustScenario.begin(tmp_path / "repo", policy_with({"kinds": kinds})).repo.path)
+    assert run(command.split()) == 0
+    assert ("never applies to an IOSXESoftwareUpgrade" in "".join(capsys.readouterr())) is warns
