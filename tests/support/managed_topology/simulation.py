@@ -7,6 +7,7 @@ Pod. Kubernetes' controllers take one step in each rest, so a Pod is seen termin
 import json
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
+from itertools import pairwise
 from types import SimpleNamespace
 from typing import Any
 
@@ -320,7 +321,9 @@ class IdentitySearch(Search):
         laws = self.harness.laws
         if laws.action == HANDOFF and not laws.has_sent:
             return not end.held  # the device left before the rollout took it
-        is_cut = any(event.kind.startswith(EXPOSE) and event.at.in_flight for event in events)
+        # A quarantine cuts off a mutation from the write of its claim on, which is the point before the journal's record.
+        cut = {at for at, following in pairwise(self.points) if at.in_flight or following.verb == "claimed"}
+        is_cut = any(event.kind.startswith(EXPOSE) and event.at in cut for event in events)
         return super()._may_end(end, events) or (is_cut and end.phase == "Failed" and not end.held)
 
 
