@@ -63,6 +63,7 @@ STORY = (
     "switches that received a mutating call for 17.18.04: none",
     "change-approver: Merge pull request #3",
     "switches that received a mutating call for 17.18.04: access-c3\n",
+    "access-b3 is released",
     "All steps passed.",
 )
 """Lines of the story, in their order."""

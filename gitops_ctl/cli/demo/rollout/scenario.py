@@ -10,6 +10,7 @@ from typing import Final
 from gitops_ctl.cli.demo.driver import require
 from gitops_ctl.cli.demo.repository import APPROVER, NETWORK
 from gitops_ctl.cli.demo.rollout.environment import FAILING, RolloutDriver
+from gitops_ctl.cli.demo.rollout.handoff import LEAVING, release_switch
 from gitops_ctl.cli.demo.rollout.repository import FIRST, NAMESPACE, SECOND, SINGLE, Release, render_rollout
 from gitops_ctl.cli.demo.rollout.workload import HOSTS
 from gitops_ctl.cli.demo.rollout.workload import NAMESPACE as WORKLOAD_NAMESPACE
@@ -60,6 +61,7 @@ class RolloutScenario:
             self.wait_for_failure,
         )
         yield f"An IOSXESoftwareUpgrade for {SINGLE.device} alone needs the same approval", self.upgrade_one_switch
+        yield f"A signed annotation releases {LEAVING} from management", partial(release_switch, self._demo)
 
     async def show_inventory(self) -> None:
         demo = self._demo
