@@ -46,9 +46,13 @@ runs:
         # For a pull request, the checkout is a merge that no person signed.
         TIP: ${{ github.event.pull_request.head.sha || github.sha }}
         DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        REF: ${{ github.ref }}
       run: |
         cd "$CHECKOUT"
-        # A new branch has no earlier tip.
-        git cat-file -e "$BASE^{commit}" 2>/dev/null || BASE="origin/$DEFAULT_BRANCH"
-        START=$(git merge-base "$BASE" "$TIP") || { echo "::error::The history is missing. Check out with fetch-depth: 0."; exit 1; }
-        "$RUNNER_TEMP/gitops-ctl/bin/gitops-ctl" verify commits ${ROOT:+--root "$ROOT"} "$START..$TIP"
+        # A new branch has no earlier tip, and that of a force-pushed one is not fetched.
+        git cat-file -e "$BASE^{commit}" 2>/dev/null || BASE=
+        START=$(git merge-base "${BASE:-origin/$DEFAULT_BRANCH}" "$TIP") || { echo "::error::The history is missing. Check out with fetch-depth: 0."; exit 1; }
+        RANGE="$START..$TIP"
+        # Compared with itself, the default branch would have nothing to verify.
+        if [ -z "$BASE" ] && [ "$REF" = "refs/heads/$DEFAULT_BRANCH" ]; then RANGE=$TIP; fi
+        "$RUNNER_TEMP/gitops-ctl/bin/gitops-ctl" verify commits ${ROOT:+--root "$ROOT"} "$RANGE"

@@ -95,3 +95,14 @@ def test_the_gitlab_job_fails_on_an_unsigned_commit(project):
     results = [project.run(script, project.repo.path, CI_COMMIT_SHA=commit, **variables) for commit in commits]
     assert [result.returncode for result in results] == [0, 1], results[0].stderr
     assert commits[1][:7] in results[1].stdout
+
+
+@pytest.mark.parametrize("before", ["0" * 40, "1" * 40], ids=["first push", "force push"])
+def test_the_action_verifies_the_whole_default_branch_if_its_earlier_tip_is_unknown(project, before):
+    signed = project.repo.commit({"a.yaml": CONFIG_MAP}, signer=project.key)
+    unsigned = project.repo.commit(delete=["a.yaml"])
+    for tip, code in ((signed, 0), (unsigned, 1)):
+        project.repo.point("refs/remotes/origin/main", tip)
+        result = project.run_step("Verify", BASE=before, TIP=tip, DEFAULT_BRANCH="main", REF="refs/heads/main")
+        assert result.returncode == code, result.stderr
+        assert tip[:7] in result.stdout
