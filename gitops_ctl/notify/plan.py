@@ -1,5 +1,6 @@
 """Decide from an object's status what needs a person. Notifications and the attention metric both use this."""
 
+import re
 from collections.abc import Callable, Iterator, Mapping
 from datetime import datetime, timedelta
 from typing import Final
@@ -11,6 +12,8 @@ from gitops_ctl.notify.model import Problem, Topic
 
 CATCH_UP: Final = timedelta(minutes=10)
 """A manager announces the problems that an object already has if they are this young: they may not have been sent."""
+
+_DIGEST: Final = re.compile(r"[0-9a-f]{12,}")
 
 
 def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
@@ -60,7 +63,7 @@ def _check_config(config: ObjectSummary) -> Iterator[Problem]:
     if config.phase == "Drifted":
         yield Problem(Topic.DRIFT, ready.reason, ready.message)
     elif ready.reason == "ConsentRequired":
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message)
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
     elif ready.reason == "ApplyFailed" or (
         config.phase == "Failed" and config.get_condition("Stalled").status == "True"
     ):
@@ -72,9 +75,14 @@ def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
     if rollout.phase == "Failed":
         yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
     elif rollout.phase == "AwaitingApproval":
-        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message)
+        yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
     elif rollout.phase == "Paused" and resume.status == "True":
         yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+
+
+def _find_plan_digest(message: str) -> str:
+    """Each plan needs its own signature, so a wait for another plan is another problem."""
+    return match[0] if (match := _DIGEST.search(message)) else ""
 
 
 _RULES: Final[Mapping[str, Callable[[ObjectSummary], Iterator[Problem]]]] = {

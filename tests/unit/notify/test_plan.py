@@ -111,3 +111,18 @@ def test_the_repair_of_a_device_is_announced_once(trigger, reasons):
     _, after = config(IN_SYNC, history=[{"at": "2026-01-01T00:00:00Z", "trigger": trigger, "result": "Applied"}])
     assert [problem.reason for problem in plan_notifications(kind, before, after, now=NOW)] == reasons
     assert plan_notifications(kind, after, after, now=NOW) == []
+
+
+@pytest.mark.parametrize(
+    "build",
+    [
+        lambda text: config(Readiness("Pending", "ConsentRequired", text)),
+        lambda text: rollout(RolloutPhase.AWAITING_APPROVAL, message=text),
+    ],
+    ids=["device", "rollout"],
+)
+def test_a_wait_for_another_plan_is_a_new_problem_and_another_wording_is_not(build):
+    kind, first = build(f"sign sha256:{'a' * 64}")
+    (_, reworded), (_, other) = build(f"sha256:{'a' * 64} is not signed"), build(f"sign sha256:{'b' * 64}")
+    assert plan_notifications(kind, first, reworded, now=NOW) == []
+    assert [problem.topic for problem in plan_notifications(kind, first, other, now=NOW)] == [Topic.APPROVAL_WAITING]
