@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Annotated, Final, Self
 from urllib.parse import urlsplit
 
-from pydantic import Field, field_validator, model_validator
+from pydantic import AfterValidator, Field, field_validator, model_validator
 
 from gitops_ctl.api.base import StrictModel, parse
 from gitops_ctl.api.fields import DnsLabel
@@ -20,7 +20,8 @@ MAX_ENDPOINTS: Final = 8
 """Each may have a child process at the same time."""
 MIN_KEY_BYTES: Final = 24
 
-_Secret = Annotated[str, Field(repr=False)]
+_Secret = Annotated[str, Field(repr=False), AfterValidator(str.strip)]
+"""A YAML block scalar ends with a line break."""
 
 
 class Endpoint(StrictModel):
@@ -38,7 +39,8 @@ class Endpoint(StrictModel):
     def key(self) -> bytes:
         """The signing key, or nothing if it is not base64."""
         try:
-            return base64.b64decode(self.signing_key.strip().removeprefix("whsec_").encode(), validate=True)
+            # openssl wraps a long key.
+            return base64.b64decode("".join(self.signing_key.split()).removeprefix("whsec_").encode(), validate=True)
         except binascii.Error:
             return b""
 

@@ -1,5 +1,6 @@
 """Mistakes in the file of endpoints are located, and no secret is quoted."""
 
+import base64
 import json
 
 import pytest
@@ -52,3 +53,12 @@ def test_valid_settings_do_not_show_their_secrets(tmp_path):
     settings = load_settings(tmp_path / "endpoints.yaml")
     assert len(settings.endpoints[0].key) == 32
     assert not any(secret in repr(settings) for secret in ("planted", KEY))
+
+
+def test_the_line_breaks_of_a_block_scalar_are_not_part_of_a_url_or_key(tmp_path):
+    key = bytes(range(64))
+    wrapped = base64.encodebytes(key).decode()
+    hook = {"name": "a", "webhook": "https://example.net/hook\n", "signingKey": wrapped}
+    (tmp_path / "endpoints.yaml").write_text(listing(hook, {"name": "b", "chat": "slack://a/b/c\n"}))
+    first, second = load_settings(tmp_path / "endpoints.yaml").endpoints
+    assert (first.webhook, first.key, second.chat) == ("https://example.net/hook", key, "slack://a/b/c")
