@@ -100,6 +100,7 @@ async def test_each_source_has_one_writer_through_rebalancing_and_kill_9(
         await releases.announce(busy)
         assert await replicas.pop(min(replicas)).terminate() == 0
         await site.until_balanced(*replicas)
+        await site.reconcile_all(sources)
         await site.until_applied(releases.commits)
         assert [process.process.poll() for process in replicas.values()] == [None, None]
 

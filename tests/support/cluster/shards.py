@@ -137,6 +137,17 @@ class ShardedSite:
         except AssertionError:
             raise AssertionError(f"{len(list_behind())} Syncs are behind: {str(list_behind())[:3000]}") from None
 
+    async def reconcile_all(self, syncs: Sequence[str]) -> None:
+        """Wait until the current holder of each Sync has read its source and compared every object."""
+        patch = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: "final"}}}
+        for name in syncs:
+            await self.managed.admin.patch_merge(SYNC.path(self.namespace, name), patch)
+        await until(
+            lambda: all(self.get_status(name).get("lastHandledReconcileAt") == "final" for name in syncs),
+            what="every Sync has answered",
+            timeout_s=self.timeout_s,
+        )
+
     def list_writes(self, resource: str = "") -> list[Any]:
         """Return the managers' writes that were not dry runs, in the order of their arrival."""
         writes = [
