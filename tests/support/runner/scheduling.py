@@ -69,6 +69,7 @@ LONGEST = (
         "tests/peers/test_proposals_gitea.py",
     ),
     *("tests/e2e/test_rollout_demo.py", "tests/e2e/test_up_controllers.py"),
+    *("tests/e2e/test_ui.py", "tests/e2e/test_ui_rollout.py", "tests/e2e/test_worker_identities.py"),
     "tests/cluster/test_network_sdwan.py",
     *("tests/cluster/test_local_up_down.py", "tests/e2e/test_cni_demo.py", "tests/e2e/test_topology_demo.py"),
     *("tests/peers/test_topology_migration.py", "tests/peers/test_forge_merges_gitea.py"),

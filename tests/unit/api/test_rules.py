@@ -26,7 +26,7 @@ EXCLUDED = {
     "Sync": ["digest"],
     "TalosCluster": ["helm"],
     "TopologySource": ["nodeLabels", "configMap", "tlsClientCertificateSecretRef"],
-    "IOSXESoftwareRollout": ["catalystCenter"],
+    "IOSXESoftwareRollout": ["device", "catalystCenter"],
     "IOSXESoftwareUpgrade": ["configMapRef", "preinstalled", "deviceFile", "localPath", "localPathSHA256"],
     "NetworkControllerConfig": ["configMapRef"],
 }
