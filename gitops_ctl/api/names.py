@@ -135,3 +135,7 @@ MANAGER_LEASE: Final = "gitops-ctl-manager"
 
 POLICY_PATH: Final = ".gitops-ctl/trust.yaml"
 """Default path of the trust policy in a repository."""
+
+# Here and not with the model, so that `check` reads `spec.cni.helm` without importing pydantic.
+CILIUM_DEFAULT_REPOSITORY: Final = "https://helm.cilium.io"
+CILIUM_DEFAULT_RELEASE: Final = "cilium"

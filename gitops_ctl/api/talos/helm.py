@@ -1,16 +1,14 @@
 """The Helm Job that deploys Cilium with `handover: helmJob`, and what the cluster worker reports about it."""
 
-from typing import Annotated, Final, Literal
+from typing import Annotated, Literal
 
 from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model, rule
 from gitops_ctl.api.fields import ATOMIC, Digest, DnsName, ShortText
+from gitops_ctl.api.names import CILIUM_DEFAULT_RELEASE, CILIUM_DEFAULT_REPOSITORY
 from gitops_ctl.api.talos.fields import Message, Reason
-
-DEFAULT_REPOSITORY: Final = "https://helm.cilium.io"
-DEFAULT_RELEASE: Final = "cilium"
 
 
 class CiliumHelm(Model):
@@ -21,14 +19,14 @@ class CiliumHelm(Model):
     service_account_name: DnsName
     """ServiceAccount of the Job, in kube-system of the target cluster. It must be able to install the chart."""
     repository: Annotated[str, Field(min_length=1, max_length=512, pattern=patterns.CHART_REPOSITORY)] = (
-        DEFAULT_REPOSITORY
+        CILIUM_DEFAULT_REPOSITORY
     )
     """The https:// or oci:// repository that has the chart `cilium`."""
     version: Annotated[str, Field(min_length=5, max_length=64, pattern=patterns.EXACT_VERSION)]
     """Exact version of the chart, 1.14 or newer."""
     digest: Digest | None = None
     """Digest of the chart's manifest in an oci:// repository. Helm rejects any other content."""
-    release_name: Annotated[str, Field(min_length=1, max_length=53, pattern=patterns.LABEL)] = DEFAULT_RELEASE
+    release_name: Annotated[str, Field(min_length=1, max_length=53, pattern=patterns.LABEL)] = CILIUM_DEFAULT_RELEASE
     """Name of the Helm release in kube-system."""
     values: Annotated[dict[str, object], ATOMIC] | None = None
     """All Helm values of the release, except for the kube-proxy mode. They are not secret."""

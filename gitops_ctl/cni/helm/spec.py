@@ -5,7 +5,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass
 from typing import Final
 
-from gitops_ctl.api.talos.helm import DEFAULT_RELEASE, DEFAULT_REPOSITORY
+from gitops_ctl.api.names import CILIUM_DEFAULT_RELEASE, CILIUM_DEFAULT_REPOSITORY
 from gitops_ctl.cni.cilium_features import find_in_values
 from gitops_ctl.cni.plan.versions import parse_version
 from gitops_ctl.core.canonical import canonical_json, digest
@@ -55,10 +55,10 @@ def parse_helm_spec(cluster: JsonObject) -> HelmSpec | None:
     return HelmSpec(
         image=get_str(helm, "image"),
         service_account=get_str(helm, "serviceAccountName"),
-        repository=get_str(helm, "repository", default=DEFAULT_REPOSITORY).rstrip("/"),
+        repository=get_str(helm, "repository", default=CILIUM_DEFAULT_REPOSITORY).rstrip("/"),
         version=get_str(helm, "version"),
         chart_digest=get_str(helm, "digest"),
-        release=get_str(helm, "releaseName", default=DEFAULT_RELEASE),
+        release=get_str(helm, "releaseName", default=CILIUM_DEFAULT_RELEASE),
         values=get_object(helm, "values"),
     )
 

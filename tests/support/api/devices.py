@@ -218,7 +218,7 @@ def a_full_device() -> dict[str, Any]:
         },
         preflight=[a_preflight()],
         retired=a_retirement(),
-        legacyHandoff={"state": "Complete"},
+        legacyHandoff={"phase": "Complete", "recordedBy": "gitops-ctl"},
         workerTopology="PerDevice",
         workerCapabilities=[{"name": "config"}],
         netAsCode={"stripe": "iosxe"},
