@@ -21,7 +21,7 @@ _HEADER = """\
 # Who may change what in this repository. Each commit is verified against the policy of its parent.
 # Give each person only the roles they need. Add a second policy-admin before you raise thresholds.
 # No rule grants these verbs yet: topology, plan, approve, activate, recover, control, endpoint, policy,
-# enforce, prune, cli, secret, unconfirmed, apps, mass-removal, management-change.
+# enforce, prune, cli, secret, unconfirmed, apps, mass-removal, management-change, install.
 """
 
 
