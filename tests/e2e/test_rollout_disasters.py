@@ -17,6 +17,10 @@ import pytest
 from gitops_ctl.cli.demo.repository import NETWORK
 from gitops_ctl.cli.demo.rollout.environment import build_rollout_manager
 from gitops_ctl.cli.demo.rollout.repository import FIRST
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.sharding.leases import FLEET_LEASE, format_shard_lease, get_holder
+from gitops_ctl.sharding.plan import get_shard
+from tests.support.cluster.shards import LEASES, set_lease_role
 from tests.support.rollout.demo_site import BY_HAND, ONCE, Site, planned_site
 
 pytestmark = [pytest.mark.e2e, pytest.mark.soak, pytest.mark.timeout(900)]
@@ -116,6 +120,47 @@ async def test_a_leader_that_stands_still_and_one_that_is_killed_are_taken_over_
     os.kill(deposed, signal.SIGCONT)
     await site.until("the former leader has ended by itself", lambda: site.pids["manager"] != deposed)
     os.kill(site.pids["standby"], signal.SIGKILL)
+    site.reboot(SECOND)
+    await site.assert_each_is_upgraded_once()
+
+
+async def test_a_rollout_continues_when_its_source_is_in_the_shard_of_another_replica(site: Site) -> None:
+    client, tenant, home = site.harness.client, site.harness.repository.tenant, site.stage.home
+    shard = get_shard(NamespacedName(tenant.namespace, tenant.source), count=2)
+    assert shard == 1, "an idle replica gives up its highest shard"
+
+    async def read_holders(*leases: str) -> set[str]:
+        return {get_holder(await client.find(f"{LEASES}/{lease}") or {}) for lease in leases}
+
+    async def is_split() -> bool:
+        return len(await read_holders(FLEET_LEASE, format_shard_lease(shard))) == 2
+
+    async def until_shared(replicas: int) -> None:
+        async def is_balanced() -> bool:
+            holders = await read_holders(FLEET_LEASE, format_shard_lease(0), format_shard_lease(1))
+            return "" not in holders and len(holders) == replicas
+
+        await site.harness.wait_until(f"{replicas} replicas hold the Leases", is_balanced)
+
+    async def start(name: str, *, replicas: int) -> None:
+        single = build_rollout_manager(site.harness.cluster)
+        argv = (*single.argv, f"--cache-dir={home / name}", "--shards=2")
+        await site.run(replace(single, name=name, argv=argv, log=home / f"logs/{name}.log"))
+        await until_shared(replicas)
+
+    await set_lease_role(client, 2)
+    await site.keepers["manager"].stop()
+    await start("fleet", replicas=1)
+    await start("source", replicas=2)
+    while not await is_split():  # the first replica keeps a shard in which it is busy
+        await site.keepers["source"].stop()
+        await until_shared(1)
+        await start("source", replicas=2)
+    site.delay_reboot(SECOND)
+    await site.approve()
+    await site.until_sent(SECOND, "Activate")
+    assert await is_split()
+    os.kill(site.pids["fleet"], signal.SIGKILL)
     site.reboot(SECOND)
     await site.assert_each_is_upgraded_once()
 

@@ -216,7 +216,7 @@ async def run_sharded_site(
 ) -> AsyncIterator[ShardedSite]:
     """Give the managers the chart's permissions for `shards`, and remove their Leases and Syncs afterwards."""
     admin, site = managed.admin, ShardedSite(managed, shards, lease_s, timeout_s)
-    await _set_lease_role(admin, shards)
+    await set_lease_role(admin, shards)
     watched = (
         (site.leases, LEASES),
         (site.syncs, SYNC.path(site.namespace)),
@@ -235,10 +235,11 @@ async def run_sharded_site(
                 process.end()
             for name in list(site.leases.objects):
                 await admin.delete(f"{LEASES}/{name}")
-            await _set_lease_role(admin, 1)
+            await set_lease_role(admin, 1)
 
 
-async def _set_lease_role(admin: KubeClient, shards: int) -> None:
+async def set_lease_role(admin: KubeClient, shards: int) -> None:
+    """Give the managers the Lease permissions that the chart has for this many shards."""
     objects = chart_objects({"shards": shards})
     role = next(obj for obj in objects if (obj["kind"], obj["metadata"]["name"]) == ("Role", "gitops-ctl-lease"))
     await put_all(admin, [role], manager=PRODUCT_MANAGER)
