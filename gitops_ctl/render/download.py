@@ -1,10 +1,11 @@
 """HTTPS GET for remote inputs, under the address rules that also apply to software images.
 
-Every host, also after a redirect, is resolved once and checked, and the connection goes to a checked address. Proxies
-from the environment are ignored. Messages contain no query and nothing from a response body.
+Every host, also after a redirect, is resolved once and checked, and the connection goes to a checked address. A proxy
+gets the checked name and resolves it again. Messages contain no query and nothing from a response body.
 """
 
 import http.client
+import os
 import socket
 import ssl
 from collections.abc import Callable, Mapping
@@ -15,7 +16,9 @@ from urllib.parse import urlsplit
 from gitops_ctl import __version__
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.http import HttpResponse
+from gitops_ctl.core.proxy import find_proxy
 from gitops_ctl.device.images.url_policy import AddressRules
+from gitops_ctl.git.remote.tunnel import open_tunnel
 from gitops_ctl.render.errors import build_fetch_error
 
 MAX_BYTES: Final = 64 * 2**20
@@ -79,7 +82,9 @@ class HttpsGet:
         else:
             context.load_default_certs()
         connection = http.client.HTTPConnection(host, port)
-        plain = _open_socket(resolve_allowed(host, port, rules=self.rules), port)
+        addresses = resolve_allowed(host, port, rules=self.rules)
+        proxy = find_proxy("https", host, port, environment=os.environ)
+        plain = open_tunnel(proxy, host, port, timeout_s=_IDLE_S) if proxy else _open_socket(addresses, port)
         connection.sock = context.wrap_socket(plain, server_hostname=host)
         return connection
 

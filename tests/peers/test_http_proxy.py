@@ -1,4 +1,4 @@
-"""Git and forge requests through a real HTTP proxy that requires a login. Only the proxy can resolve the server."""
+"""Git, forge and chart requests through a real HTTP proxy that requires a login. Only the proxy can resolve the server."""
 
 import socket
 from dataclasses import replace
@@ -7,13 +7,16 @@ from datetime import UTC, datetime
 import pytest
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.http import RequestLimits
+from gitops_ctl.device.images.url_policy import AddressRules
 from gitops_ctl.forge.http import HttpxClient
 from gitops_ctl.git.commit_builder import GitIdentity, commit_files, create_alternate_repository
 from gitops_ctl.git.remote.push import PushRequest
 from gitops_ctl.git.remote.transport import ChildTransport, Credentials, FetchRequest, Ref
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.url import parse_url
+from gitops_ctl.render.download import HttpsGet
 from tests.support.git.bare_remote import BareRemote
 from tests.support.git.children import error_of
 from tests.support.git.http_proxy import HOST, run_proxy
@@ -111,3 +114,18 @@ async def test_a_failure_of_the_proxy_names_the_proxy_and_not_its_login(monkeypa
             assert url.rpartition("@")[2].removeprefix("http://") in error.message
             assert ("403" in error.message.split()) == (fault == "forbidden server")
             assert "planted" not in error.message
+
+
+def test_the_download_of_a_render_is_tunnelled_once_its_address_is_allowed(monkeypatch, proxy, server, remote, fetch):
+    resolve = socket.getaddrinfo
+    monkeypatch.setattr(
+        socket, "getaddrinfo", lambda host, *rest, **more: resolve(host.replace(HOST, "127.0.0.1"), *rest, **more)
+    )
+    url, headers = f"{fetch.url}/info/refs?service=git-upload-pack", {"Authorization": "Bearer planted-token"}
+    before = len(proxy.list_requests())
+    with pytest.raises(GitopsError) as caught:
+        HttpsGet(AddressRules())(url, headers, AUTHORITY.pem)
+    assert (caught.value.code, len(proxy.list_requests())) == (ErrorCode.REMOTE_UNAVAILABLE, before)
+    response = HttpsGet(AddressRules.from_cidrs(["127.0.0.0/8"]))(url, headers, AUTHORITY.pem)
+    assert remote.head("main").encode() in response.body
+    assert [line.split()[:2] for line in proxy.list_requests()[before:]] == [["CONNECT", f"{HOST}:{server.port}"]]

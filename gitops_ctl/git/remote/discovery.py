@@ -80,7 +80,8 @@ def _get(request: FetchRequest, *, service: str) -> Iterator[http.client.HTTPRes
         http.client.HTTPSConnection(host, url.port, timeout=request.limits.timeout_s, context=context)
     ) as connection:
         if request.proxy is not None:
-            connection.sock = context.wrap_socket(open_tunnel(request.proxy, request), server_hostname=host)
+            tunnel = open_tunnel(request.proxy, host, url.port, timeout_s=request.limits.timeout_s)
+            connection.sock = context.wrap_socket(tunnel, server_hostname=host)
         connection.request("GET", f"{url.path}/info/refs?service={service}", headers=headers)
         with connection.getresponse() as response:
             yield response

@@ -1,8 +1,8 @@
-"""Tunnels through an HTTP proxy, for the fetch and push children. TLS stays between the child and the Git server.
+"""Tunnels through an HTTP proxy. TLS stays between the client and the server.
 
 libgit2 sends a proxy login only after a 407, and on the same connection, so it fails with every proxy that closes the
 connection then. It therefore talks to a relay on loopback, which opens the real tunnel. The relay leads to the one Git
-server only, and ends with the child.
+server only, and ends with the fetch or push child.
 """
 
 import http.client
@@ -21,18 +21,18 @@ _STACK_BYTES: Final = 512 * 1024
 """Stacks count against the child's memory limit."""
 
 
-def open_tunnel(proxy: Proxy, request: FetchRequest) -> socket.socket:
-    """Return a connection to the request's server.
+def open_tunnel(proxy: Proxy, host: str, port: int, *, timeout_s: float) -> socket.socket:
+    """Return a connection to a server.
 
     `HTTPConnection.set_tunnel` is not used: it gives the proxy's status only as text, in an error like the server's.
 
     Raises:
         Unavailable: PROXY_FAILED.
     """
-    server, status = f"{request.url.host}:{request.url.port}", None
+    server, status = f"[{host.strip('[]')}]:{port}" if ":" in host else f"{host}:{port}", None
     with (
         suppress(OSError, http.client.HTTPException),
-        closing(http.client.HTTPConnection(proxy.host, proxy.port, timeout=request.limits.timeout_s)) as connection,
+        closing(http.client.HTTPConnection(proxy.host, proxy.port, timeout=timeout_s)) as connection,
     ):
         connection.request("CONNECT", server, headers={"Host": server, **proxy.headers})
         with closing(http.client.HTTPResponse(connection.sock, method="CONNECT")) as response:
@@ -66,7 +66,7 @@ def _relay(client: socket.socket, proxy: Proxy, request: FetchRequest) -> None:
         with client.makefile("rb") as head:
             head.readline(_CHUNK_BYTES)
             http.client.parse_headers(head)
-        with open_tunnel(proxy, request) as tunnel:
+        with open_tunnel(proxy, request.url.host, request.url.port, timeout_s=request.limits.timeout_s) as tunnel:
             client.sendall(b"HTTP/1.1 200 OK\r\n\r\n")
             while True:
                 for source in select.select([client, tunnel], [], [])[0]:
