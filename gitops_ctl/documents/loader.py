@@ -256,6 +256,15 @@ def split_texts(data: bytes) -> Iterator[bytes]:
     return (part.text for part in _split_documents(data))
 
 
+def remove_empty_documents(data: bytes) -> bytes:
+    """Return the text with the same line numbers, but without documents that have only markers and comments."""
+    return b"".join(b"\n" * text.count(b"\n") if _is_blank(text) else text for text in split_texts(data))
+
+
+def _is_blank(text: bytes) -> bool:
+    return bool(_BLANK.match(text)) and not _RARE_BREAK.search(text)
+
+
 def _read_json_stream(complete: _Part, limits: ParseLimits) -> Iterator[tuple[_Part, ParsedDocument]]:
     offset = complete.offset
     for text in split_json(complete.text):
@@ -302,7 +311,7 @@ class _FileLoader:
         self._objects = 0
 
     def read(self, part: _Part) -> None:
-        if _BLANK.match(part.text) and not _RARE_BREAK.search(part.text):
+        if _is_blank(part.text):
             return
         text = part.text
         if text.startswith(b"..."):

@@ -13,6 +13,7 @@ from gitops_ctl.api.base import StrictModel, parse
 from gitops_ctl.api.fields import DnsLabel
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.documents.loader import remove_empty_documents
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.notify.model import Notification, Topic
 
@@ -104,7 +105,7 @@ def load_settings(path: Path) -> NotificationSettings:
         Refused: NOTIFICATIONS_INVALID.
     """
     try:
-        parsed = parse_yaml(path.read_bytes(), limits=ParseLimits())
+        parsed = parse_yaml(remove_empty_documents(path.read_bytes()), limits=ParseLimits())
     except OSError as error:
         raise _build_error(f"cannot read the file: {error.strerror}", str(path)) from None
     if parsed.diagnostics:

@@ -23,6 +23,8 @@ def listing(*endpoints):
         (None, "endpoints.yaml"),
         ("", "endpoints"),
         ("endpoints:\n- chat: planted: x\n", "endpoints.yaml:2"),
+        ("# unused\n---\nendpoints:\n- chat: planted: x\n", "endpoints.yaml:4"),
+        ("endpoints: []\n---\ncluster: planted\n", "endpoints.yaml:2"),
         (listing({**HOOK, "chat": "slack://planted"}), "endpoints[0]"),
         (listing({"name": "a"}), "endpoints[0]"),
         (listing({**HOOK, "signingKey": "planted!"}), "signingKey"),
@@ -62,3 +64,9 @@ def test_the_line_breaks_of_a_block_scalar_are_not_part_of_a_url_or_key(tmp_path
     (tmp_path / "endpoints.yaml").write_text(listing(hook, {"name": "b", "chat": "slack://a/b/c\n"}))
     first, second = load_settings(tmp_path / "endpoints.yaml").endpoints
     assert (first.webhook, first.key, second.chat) == ("https://example.net/hook", key, "slack://a/b/c")
+
+
+@pytest.mark.parametrize("form", ["{}\n---\n", "---\n# unused\n---\n{}\n...\n"])
+def test_empty_documents_are_ignored(tmp_path, form):
+    (tmp_path / "endpoints.yaml").write_text(form.format(listing(HOOK)))
+    assert [endpoint.name for endpoint in load_settings(tmp_path / "endpoints.yaml").endpoints] == ["a"]
