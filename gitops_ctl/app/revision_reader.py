@@ -4,16 +4,20 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from threading import Lock
+from typing import Final
 
 from gitops_ctl.documents.check.checker import check_own_source
 from gitops_ctl.documents.diagnostic import sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.clones.cache import CloneCache
-from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.git.store import ObjectStore, TreeCache
 from gitops_ctl.git.tree import diff_trees, find_entry
 from gitops_ctl.trust.provenance import AcceptedRevision
 from gitops_ctl.trust.verify.revocation import RecordedApproval, is_signer_revoked
+
+_SHARED_TREE_ENTRIES: Final = 10_000
+"""Each Sync of a source reads the directories above its path, which can have one entry per Sync."""
 
 
 class RevisionReader:
@@ -23,6 +27,7 @@ class RevisionReader:
         self._cache = cache
         self._clones = clones
         self._lock = Lock()
+        self._trees = TreeCache(_SHARED_TREE_ENTRIES)
 
     def __call__(self, revision: AcceptedRevision, path: str) -> DocumentSet:
         """Return the documents under `path`. One that would change the revision's own GitSource is an error.
@@ -32,6 +37,7 @@ class RevisionReader:
             Refused: the tree is malformed or too large.
         """
         with self._lock, self.open_store(revision) as store:
+            store.trees = self._trees
             tree = revision.tree or store.links(revision.commit).tree
             result = load_set(store, tree=tree, path=path, cache=self._cache)
         own = check_own_source(result, own=revision.source)

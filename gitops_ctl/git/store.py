@@ -56,7 +56,8 @@ class ObjectStore:
         self.path = path
         self.repository = repository
         self._objects = repository.odb
-        self._trees = _WeightedLru[tuple[RawEntry, ...]](TREE_CACHE_ENTRIES)
+        self.trees = TreeCache(TREE_CACHE_ENTRIES)
+        """Stores that are not used at the same time can share one cache."""
         self._links = _WeightedLru[CommitLinks](LINK_CACHE_COMMITS)
 
     @classmethod
@@ -163,10 +164,10 @@ class ObjectStore:
         """
         if tree_id == EMPTY_TREE:
             return ()
-        entries = self._trees.get(tree_id)
+        entries = self.trees.get(tree_id)
         if entries is None:
             entries = scan_tree(tree_id, self._read_kind(tree_id, "tree"))
-            self._trees.put(tree_id, entries, weight=len(entries) + 1)
+            self.trees.put(tree_id, entries, weight=len(entries) + 1)
         return entries
 
     def _read_kind(self, object_id: str, kind: str) -> bytes:
@@ -201,6 +202,10 @@ class _WeightedLru(Generic[Value]):
         while self._weight > self._limit and len(self._values) > 1:
             _, (_, dropped) = self._values.popitem(last=False)
             self._weight -= dropped
+
+
+class TreeCache(_WeightedLru[tuple[RawEntry, ...]]):
+    """Validated trees by ID, limited by their number of entries."""
 
 
 def _missing_error(object_id: str) -> NotFound:
