@@ -86,8 +86,8 @@ class MemoryEnvironment:
         self.baseline = Usage(0.0, 0.0)
         """The usage of a manager that has reconciled a fleet of one device per namespace."""
 
-    async def start(self) -> None:
-        """Create the fleet and let a manager adopt it, then stop that manager."""
+    async def start(self, *, outage_s: int = 0) -> None:
+        """Create a fleet that was adopted by a manager which stopped `outage_s` ago."""
         job = {"namespaces": self.site.namespaces, "each": self.site.each, "targets": self.site.targets}
         self.directory.mkdir(parents=True, exist_ok=True)
         ready = self.directory / "ready.json"
@@ -106,7 +106,7 @@ class MemoryEnvironment:
         await wait_for_reconciles(self._metrics, self.site.namespaces)
         self.baseline = measure_usage(self.manager_pid)
         await self.stop_manager()
-        await self.ask("POST", "/multiply")
+        await self.ask("POST", f"/multiply?outage={outage_s}")
         await self._until_ready(self.site.count)
 
     async def stop(self) -> None:

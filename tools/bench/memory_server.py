@@ -169,13 +169,15 @@ class FakeWorkers:
         self._api = api
         self._reports: dict[tuple[str, str], str] = {}
         self._bound: set[str] = set()
+        self.is_paused = False
 
     async def run(self) -> None:
         """Once per second, write the heartbeats and Leases that are due and respond to the manager's objects."""
         tick = 0
         while True:
             began = time.monotonic()
-            await self.step(tick)
+            if not self.is_paused:
+                await self.step(tick)
             tick += 1
             await asyncio.sleep(max(0.0, 1.0 - (time.monotonic() - began)))
 
@@ -300,13 +302,13 @@ class Copies:
         policy, _ = site.policy()
         self._policy = parse_policy(policy["data"][names.POLICY_KEY])
 
-    def make(self) -> None:
-        """Devices, Nodes and Leases; evidence is as old as it would be had it been renewed in turn."""
+    def make(self, *, outage_s: int) -> None:
+        """Create devices, Nodes and Leases. Their evidence was renewed in turn until `outage_s` ago."""
         firsts = {key[0]: tree for key, tree in self._api.store.all(DEVICES)}
         for number, desired in enumerate(self._site.devices()):
             first = firsts[desired["metadata"]["namespace"]]
             if desired["metadata"]["name"] != first["metadata"]["name"]:
-                self._copy(first, desired, age_s=number % (FRESHNESS_S // 3))
+                self._copy(first, desired, age_s=outage_s + number % (FRESHNESS_S // 3))
 
     def _copy(self, first: Tree, desired: Tree, *, age_s: int) -> None:
         store, (namespace, name) = self._api.store, (desired["metadata"]["namespace"], desired["metadata"]["name"])
@@ -400,7 +402,7 @@ def seen_by(api: CountingServer) -> Tree:
     }
 
 
-def asked(api: CountingServer, site: Site) -> web.Application:
+def build_control_app(api: CountingServer, site: Site, workers: FakeWorkers) -> web.Application:
     """Build the control endpoints."""
 
     async def seen(_: web.Request) -> web.Response:
@@ -410,12 +412,17 @@ def asked(api: CountingServer, site: Site) -> web.Application:
         api.written = Writes()
         return web.json_response({})
 
-    async def multiply(_: web.Request) -> web.Response:
-        Copies(api, site).make()
+    async def multiply(request: web.Request) -> web.Response:
+        Copies(api, site).make(outage_s=int(request.query["outage"]))
+        return web.json_response({})
+
+    async def switch_workers(request: web.Request) -> web.Response:
+        workers.is_paused = request.match_info["action"] == "pause"
         return web.json_response({})
 
     app = web.Application()
     app.add_routes([web.get("/seen", seen), web.post("/mark", mark), web.post("/multiply", multiply)])
+    app.add_routes([web.post("/workers/{action:pause|resume}", switch_workers)])
     return app
 
 
@@ -425,12 +432,13 @@ async def serve(job: Tree) -> None:
     api = filled(site)
     server = FakeApiServer(api)
     server._streams = TogetherStreams(api)
+    workers = FakeWorkers(api)
     async with server:
-        runner = web.AppRunner(asked(api, site), access_log=None)
+        runner = web.AppRunner(build_control_app(api, site, workers), access_log=None)
         await runner.setup()
         await web.TCPSite(runner, "127.0.0.1", 0).start()
         _tell(job["ready"], {"url": server.url, "asked": runner.addresses[0][1]})
-        await FakeWorkers(api).run()
+        await workers.run()
 
 
 def _tell(place: str, result: Tree) -> None:

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TypeAlias
 
 from tools.bench import steady_state
-from tools.bench.devices import Site
+from tools.bench.devices import FRESHNESS_S, Site
 from tools.bench.documents import config_map, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Figure, Report, Target
@@ -90,13 +90,25 @@ async def _verify_commits(count: int, _directory: Path) -> Costs:
 
 
 async def _observe_devices(count: int, directory: Path) -> Costs:
-    """Start a manager over a fleet on the in-memory API server, until it has reconciled every device."""
+    """Start a manager over a fleet on the in-memory API server, then let it run for one period of evidence.
+
+    The work per device must not depend on how long the start takes. So all evidence is already due, and the workers
+    write nothing until every device is reconciled.
+    """
     env = MemoryEnvironment(directory, Site(namespaces=10, each=count // 10, targets=10))
+    period_s = FRESHNESS_S // 3
     try:
-        await env.start()
+        await env.start(outage_s=period_s)
+        await env.ask("POST", "/workers/pause")
         await env.start_manager()
         await env.wait_until_all_observed()
-        return _list_costs("first reconcile", measure_usage(env.manager_pid) - env.baseline)
+        start = measure_usage(env.manager_pid) - env.baseline
+        await env.ask("POST", "/workers/resume")
+        rest = await env.rest(period_s)
+        return {
+            **_list_costs("first reconcile", start),
+            (f"idle for {period_s} s, CPU", "s"): rest.cpu_share * period_s / 100,
+        }
     finally:
         await env.stop()
 
