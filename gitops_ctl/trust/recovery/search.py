@@ -185,18 +185,14 @@ def require_rejected_start(store: ObjectStore, recovery: Recovery, *, root: str,
         CommitRefused: RECOVERY_INVALID, or the pending verdict on that commit.
     """
     first = list_first_parents(get_stored(store), recovery.parent, stop=recovery.base)[0]
+    if find_recovery(get_stored(store), first, root=root) is not None:
+        return  # a recovery whose parent is accepted is itself rejected
     graph = MergeGraph(store, root=root, tip=first)
-    verifier = new_verifier(store, graph)
-    try:
-        reject_misplaced_recovery(store, first, root=root)
-        step = load_step(graph, first, first_parent=recovery.base)
-        for commit in (*step.merged, first):
-            verifier.verify(commit, step=step)
-    except CommitRefused as error:
-        if error.is_pending:
-            raise
-    else:
+    verdict = find_refusal(new_verifier(store, graph), graph, first, parent=recovery.base)
+    if verdict is None:
         raise _build_misplaced_error(recovery)
+    if verdict.is_pending:
+        raise verdict
 
 
 def _build_misplaced_error(recovery: Recovery) -> CommitRefused:
