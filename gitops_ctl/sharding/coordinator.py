@@ -16,6 +16,7 @@ import structlog
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.core.errors import Forbidden, GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import RequestLimits
 from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
@@ -187,9 +188,4 @@ class ShardCoordinator:
     async def _pause(self) -> None:
         clock, retry_s = self._base.clock, self.timing.retry_s
         await clock.sleep(retry_s * _MIN_PAUSE)
-        waits = [asyncio.ensure_future(job) for job in (self._wake.wait(), clock.sleep(retry_s * (1 - _MIN_PAUSE)))]
-        try:
-            await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
-        finally:
-            for wait in waits:
-                wait.cancel()
+        await wait_for_event(self._wake, clock=clock, timeout_s=retry_s * (1 - _MIN_PAUSE))
