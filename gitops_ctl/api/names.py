@@ -6,6 +6,8 @@ GROUP: Final = "gitops-ctl.dev"
 VERSION: Final = "v1alpha1"
 API_VERSION: Final = "gitops-ctl.dev/v1alpha1"
 
+RBAC_GROUP: Final = "rbac.authorization.k8s.io"
+
 ICHOR_GROUP: Final = "ichor.maesh.dev"
 """Group of the Talos kinds."""
 ICHOR_API_VERSION: Final = "ichor.maesh.dev/v1alpha1"

@@ -3,12 +3,12 @@
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.bootstrap.rbac import ROLE_KINDS
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_objects
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import NAMESPACE
-from gitops_ctl.sync.desired.order import RBAC_GROUP
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,7 @@ from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
-from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
@@ -31,7 +31,6 @@ _ADMISSION_ID = ObjectId("", "ConfigMap", SYSTEM_NAMESPACE, ADMISSION)
 _MANAGER_PATH = f"/apis/apps/v1/namespaces/{SYSTEM_NAMESPACE}/deployments/gitops-ctl-manager"
 _SYNC_ACCOUNTS = "syncAccounts"
 _RETRY = ConflictRetry.immediately(attempts=10)
-_RBAC = "rbac.authorization.k8s.io"
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,11 +84,11 @@ def build_tenant_objects(tenant: Tenant) -> Iterator[JsonObject]:
         yield _build_object("v1", "ConfigMap", tenant.namespace, f"{tenant.source}-known-hosts", data=hosts)
     yield _build_tenant_role(tenant)
     yield _build_object(
-        f"{_RBAC}/v1",
+        f"{RBAC_GROUP}/v1",
         "RoleBinding",
         tenant.namespace,
         tenant.role,
-        roleRef={"apiGroup": _RBAC, "kind": "Role", "name": tenant.role},
+        roleRef={"apiGroup": RBAC_GROUP, "kind": "Role", "name": tenant.role},
         subjects=[{"kind": "ServiceAccount", "name": MANAGER_ACCOUNT, "namespace": SYSTEM_NAMESPACE}],
     )
     yield _build_admission_config([tenant.account])
@@ -112,7 +111,7 @@ def _build_tenant_role(tenant: Tenant) -> JsonObject:
     maps += [f"{tenant.source}-known-hosts"] if tenant.known_hosts else []
     if maps:
         rules.append(_build_rule("configmaps", maps, "get"))
-    return _build_object(f"{_RBAC}/v1", "Role", tenant.namespace, tenant.role, rules=rules)
+    return _build_object(f"{RBAC_GROUP}/v1", "Role", tenant.namespace, tenant.role, rules=rules)
 
 
 def _build_rule(resource: str, names: list[str], verb: str) -> JsonValue:

@@ -4,10 +4,18 @@ from dataclasses import dataclass, field
 from typing import Final
 from urllib.parse import quote
 
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP, GROUP, ICHOR_GROUP, OPS_GROUP, VERSION, WORKER_GROUP
+from gitops_ctl.api.names import (
+    CISCO_GROUP,
+    CONFIG_GROUP,
+    GROUP,
+    ICHOR_GROUP,
+    OPS_GROUP,
+    RBAC_GROUP,
+    VERSION,
+    WORKER_GROUP,
+)
 from gitops_ctl.core.ids import GroupVersionKind
 
-RBAC_GROUP: Final = "rbac.authorization.k8s.io"
 KUEUE_GROUP: Final = "kueue.x-k8s.io"
 KUEUE_VERSION: Final = "v1beta2"
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 
 import yaml
 
-from gitops_ctl.api.names import GROUP
+from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.bootstrap.install import Tenant, build_sync
 from gitops_ctl.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
 from gitops_ctl.bootstrap.root_summary import RootSummary
@@ -15,7 +15,6 @@ from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.kube.resources import Resource
-from gitops_ctl.sync.desired.order import RBAC_GROUP
 
 
 def list_resources(root: RootSummary, *, path: str, target_namespace: str) -> Resources:

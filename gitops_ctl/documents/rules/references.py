@@ -8,7 +8,7 @@ managed elsewhere.
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Final, NamedTuple, TypeAlias
 
-from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, GROUP
+from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, GROUP, RBAC_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
@@ -178,7 +178,7 @@ def _find_binding_references(obj: JsonObject) -> Iterator[Reference]:
     namespace = get_str(obj, "metadata", "namespace")
     role = get_object(obj, "roleRef")
     if get_str(role, "kind") == "Role":
-        target = ObjectId("rbac.authorization.k8s.io", "Role", namespace, get_str(role, "name"))
+        target = ObjectId(RBAC_GROUP, "Role", namespace, get_str(role, "name"))
         yield Reference(target, "/roleRef/name")
     for index, subject in enumerate(get_objects(obj, "subjects")):
         if get_str(subject, "kind") == "ServiceAccount" and get_str(subject, "name") != "default":
@@ -197,7 +197,6 @@ def _find_ingress_references(obj: JsonObject) -> Iterator[Reference]:
                 yield Reference(ObjectId("", "Service", namespace, name), pointer)
 
 
-_RBAC: Final = "rbac.authorization.k8s.io"
 _POD: Final = ("spec", "template", "spec")
 
 _FINDERS: Final[dict[GroupKind, list[ReferenceFinder]]] = {
@@ -209,8 +208,8 @@ _FINDERS: Final[dict[GroupKind, list[ReferenceFinder]]] = {
     },
     GroupKind("batch", "Job"): [_make_workload_finder(*_POD)],
     GroupKind("batch", "CronJob"): [_make_workload_finder("spec", "jobTemplate", *_POD)],
-    GroupKind(_RBAC, "RoleBinding"): [_find_binding_references],
-    GroupKind(_RBAC, "ClusterRoleBinding"): [_find_binding_references],
+    GroupKind(RBAC_GROUP, "RoleBinding"): [_find_binding_references],
+    GroupKind(RBAC_GROUP, "ClusterRoleBinding"): [_find_binding_references],
     GroupKind("networking.k8s.io", "Ingress"): [_find_ingress_references],
 }
 """The built-in finders by kind. Domains add theirs with `register_references`."""

@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 from typing import Final
 
-from gitops_ctl.api.names import ICHOR_GROUP
+from gitops_ctl.api.names import ICHOR_GROUP, RBAC_GROUP
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.local.certificates import write_private
@@ -17,7 +17,6 @@ from gitops_ctl.local.state import SystemDirectory
 
 WORKER_ACCOUNT: Final = "gitops-ctl-worker"
 
-_RBAC: Final = "rbac.authorization.k8s.io"
 _KINDS: Final = ("talosclusters", "talosmachines", "talosoperations")
 
 
@@ -39,10 +38,10 @@ def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
     ]
 
     def granted(kind: str, meta: JsonObject, rules: list[dict[str, list[str]]]) -> tuple[JsonObject, JsonObject]:
-        role: JsonObject = {"apiVersion": f"{_RBAC}/v1", "kind": kind, "metadata": meta, "rules": rules}
-        reference = {"apiGroup": _RBAC, "kind": kind, "name": WORKER_ACCOUNT}
+        role: JsonObject = {"apiVersion": f"{RBAC_GROUP}/v1", "kind": kind, "metadata": meta, "rules": rules}
+        reference = {"apiGroup": RBAC_GROUP, "kind": kind, "name": WORKER_ACCOUNT}
         binding: JsonObject = {
-            "apiVersion": f"{_RBAC}/v1",
+            "apiVersion": f"{RBAC_GROUP}/v1",
             "kind": f"{kind}Binding",
             "metadata": meta,
             "roleRef": reference,

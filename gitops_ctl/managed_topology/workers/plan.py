@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.encoding import sha256_json
@@ -40,8 +41,6 @@ NODE_LEASES: Final = "kube-node-lease"
 
 _DEFAULTS: Final = ManagedTopologyOptions()
 """Also the worker's own defaults."""
-
-_RBAC: Final = "rbac.authorization.k8s.io"
 
 
 class Plane(enum.StrEnum):
@@ -232,7 +231,7 @@ _ROLE_SUFFIXES: Final = {
 
 def _build_binding(kind: str, name: str, tenant: WorkerNamespace, account: str) -> JsonObject:
     subject = {"kind": "ServiceAccount", "name": account, "namespace": tenant.namespace}
-    return {"roleRef": {"apiGroup": _RBAC, "kind": kind, "name": name}, "subjects": [subject]}
+    return {"roleRef": {"apiGroup": RBAC_GROUP, "kind": kind, "name": name}, "subjects": [subject]}
 
 
 def _build_deployment_spec(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> JsonObject:

@@ -6,8 +6,9 @@ from itertools import groupby
 from typing import Final
 
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.json_value import JsonObject, JsonValue
-from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, RBAC_GROUP, ROLE_BINDING, SERVICE_ACCOUNT
+from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING, SERVICE_ACCOUNT
 from gitops_ctl.network import names
 from gitops_ctl.network.bootstrap import render_bootstrap
 from gitops_ctl.network.model import ControllerIdentity, WorkerBinding, WorkerObject

@@ -9,12 +9,12 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.sync.model import ApplyStage, DesiredManifest, HeldObject, InventoryEntry, LiveView
 
-RBAC_GROUP: Final = "rbac.authorization.k8s.io"
 BINDINGS: Final = frozenset({GroupKind(RBAC_GROUP, "RoleBinding"), GroupKind(RBAC_GROUP, "ClusterRoleBinding")})
 NAMESPACE: Final = GroupKind("", "Namespace")
 CRD: Final = GroupKind("apiextensions.k8s.io", "CustomResourceDefinition")

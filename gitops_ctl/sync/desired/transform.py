@@ -5,6 +5,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import Final
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 
@@ -73,7 +74,7 @@ _PLACEHOLDERS: Final = (
 
 _TRANSFORMS: Final[dict[GroupKind, Transform]] = {
     GroupKind("", "Secret"): _encode_string_data,
-    GroupKind("rbac.authorization.k8s.io", "ClusterRole"): _drop_aggregated_rules,
+    GroupKind(RBAC_GROUP, "ClusterRole"): _drop_aggregated_rules,
     **{
         GroupKind(group, kind): partial(_drop_placeholder, path=path.split("."), values=values)
         for group, kind, path, values in _PLACEHOLDERS

@@ -19,10 +19,10 @@ from gitops_ctl.api.names import (
     ANNOTATION_PRUNE,
     FIELD_MANAGER,
     PRUNE_DISABLED,
+    RBAC_GROUP,
 )
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
-from gitops_ctl.sync.desired.order import RBAC_GROUP
 from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.live.lifecycle import read_lifecycle
 from gitops_ctl.sync.model import LiveView, short_digest

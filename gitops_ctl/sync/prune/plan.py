@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from posixpath import basename
 from typing import Final, Literal
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
@@ -143,7 +144,7 @@ def find_in_doubt(candidates: Iterable[InventoryEntry], *, states: Collection[De
     return frozenset(
         entry.id
         for entry in candidates
-        if (has_unrendered and entry.id.group != "rbac.authorization.k8s.io")
+        if (has_unrendered and entry.id.group != RBAC_GROUP)
         or basename(entry.file) in files
         or any(resembles(entry, broken) for broken in by_name.get(entry.id.name, ()))
     )

@@ -8,10 +8,10 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON
+from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, RBAC_GROUP
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
-from gitops_ctl.sync.desired.order import CLAIM, CRD, NAMESPACE, RBAC_GROUP, SERVICE_ACCOUNT, VOLUME
+from gitops_ctl.sync.desired.order import CLAIM, CRD, NAMESPACE, SERVICE_ACCOUNT, VOLUME
 
 CONFIG_MAP: Final = GroupKind("", "ConfigMap")
 SECRET: Final = GroupKind("", "Secret")

@@ -10,12 +10,12 @@ from collections.abc import Collection, Mapping, Sequence
 from posixpath import basename
 from typing import Final
 
-from gitops_ctl.api.names import FIELD_MANAGER
+from gitops_ctl.api.names import FIELD_MANAGER, RBAC_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects
-from gitops_ctl.sync.desired.order import BINDINGS, RBAC_GROUP, WORKLOADS
+from gitops_ctl.sync.desired.order import BINDINGS, WORKLOADS
 from gitops_ctl.sync.model import DesiredManifest, DesiredState, HeldObject, InventoryEntry
 from gitops_ctl.sync.prune.delete import Remover
 from gitops_ctl.sync.prune.references import SECRET, SERVICE, find_references

@@ -4,13 +4,12 @@ from collections.abc import Collection
 from typing import Final
 
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.sync.prune.references import REFERABLE, WITHOUT_REFERENCES
 from gitops_ctl.sync.status import PROGRESSING, SUCCEEDED
 
-_LOCAL_GROUPS: Final = frozenset(
-    {"", "apps", "autoscaling", "batch", "networking.k8s.io", "policy", "rbac.authorization.k8s.io"}
-)
+_LOCAL_GROUPS: Final = frozenset({"", "apps", "autoscaling", "batch", "networking.k8s.io", "policy", RBAC_GROUP})
 """API groups whose namespaced kinds cannot name a referable object in another namespace."""
 
 

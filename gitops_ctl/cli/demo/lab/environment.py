@@ -2,6 +2,7 @@
 
 from typing import Final
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.cli.demo.driver import DemoDriver
 from gitops_ctl.cli.demo.environment import DemoEnvironment
 from gitops_ctl.cli.demo.repository import (
@@ -27,7 +28,7 @@ _TEAM: Final = Team(
         "network": (
             build_apply_rule("", "configmaps"),
             # To apply a role, an account must hold its permissions or be allowed to escalate.
-            build_apply_rule("rbac.authorization.k8s.io", "roles", "rolebindings", also=("bind", "escalate")),
+            build_apply_rule(RBAC_GROUP, "roles", "rolebindings", also=("bind", "escalate")),
             build_apply_rule("lab.example.net", "accessports"),
         ),
         "telemetry": (

@@ -2,9 +2,10 @@
 
 import pytest
 
+from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
-from gitops_ctl.sync.desired.order import RBAC_GROUP, Deletion, get_stage, order_applies, order_deletions
+from gitops_ctl.sync.desired.order import Deletion, get_stage, order_applies, order_deletions
 from gitops_ctl.sync.model import ApplyStage, InventoryEntry, LiveView
 from tests.support.sync.builders import config_map, state_of
 
