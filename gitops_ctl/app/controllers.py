@@ -12,7 +12,8 @@ from gitops_ctl.app.lifecycle import Runnable
 from gitops_ctl.app.on_demand import run_together
 from gitops_ctl.app.optional_domains import OptionalDomains, prepare_domains
 from gitops_ctl.app.registry import register_domains
-from gitops_ctl.app.rendering import ManagerRendering, RenderDependencies, RenderOptions
+from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
+from gitops_ctl.app.rendering import ManagerRendering
 from gitops_ctl.app.revision_reader import RevisionReader
 from gitops_ctl.app.wiring.shared import SharedDependencies
 from gitops_ctl.documents.revision_cache import DocumentCache

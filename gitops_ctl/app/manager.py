@@ -19,7 +19,7 @@ from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher
 from gitops_ctl.app.monitoring import run_monitoring
-from gitops_ctl.app.rendering import RenderOptions
+from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.system.process import watch_shutdown_signals

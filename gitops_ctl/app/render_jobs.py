@@ -14,7 +14,7 @@ from typing import Final
 
 from gitops_ctl.api.fields import SecretRef
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.app.rendering import RenderDependencies, RenderOptions
+from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName

@@ -1,48 +1,18 @@
 """Connects the manager to the renderer, which is imported only when a Sync has `spec.render`."""
 
 import asyncio
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
-from pathlib import Path
+from collections.abc import Mapping
 from threading import Lock
 from typing import TYPE_CHECKING
 
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.app.revision_reader import RevisionReader
+from gitops_ctl.app.render_options import RenderDependencies, RenderOptions
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.sandbox.limits import ProgramLimits
-from gitops_ctl.documents.revision_cache import DocumentCache
-from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.desired.rendered import RenderedSet
-from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
+from gitops_ctl.trust.provenance import AcceptedRevision
 
 if TYPE_CHECKING:
     from gitops_ctl.app.render_jobs import RenderJobs
-
-
-@dataclass(frozen=True, slots=True)
-class RenderOptions:
-    """Options for Syncs with `spec.render`.
-
-    Attributes:
-        locate: returns the file of a program; None for those of the image.
-        allowed_networks: CIDRs of private servers that remote inputs may come from.
-    """
-
-    locate: Callable[[str], Path] | None = None
-    allowed_networks: tuple[str, ...] = ()
-    limits: ProgramLimits = field(default_factory=ProgramLimits)
-
-
-@dataclass(frozen=True, slots=True)
-class RenderDependencies:
-    """What the jobs share with the controllers. `directory` gets the remote inputs of each namespace."""
-
-    client: KubeClient
-    revisions: AcceptedRevisions
-    reader: RevisionReader
-    documents: DocumentCache
-    directory: Path
 
 
 class ManagerRendering:

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
-from gitops_ctl.app.rendering import RenderOptions
+from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.local.programs.renderers import locate_renderer

@@ -9,7 +9,7 @@ import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.app.manager import ManagerSettings, run_manager
-from gitops_ctl.app.rendering import RenderOptions
+from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.cli.rollout.options import rollout_options
 from gitops_ctl.cli.run.device_options import NetworkType, device_options
 from gitops_ctl.cli.run.network_options import network_options

@@ -17,7 +17,7 @@ import pytest
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION, POLICY_PATH
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
-from gitops_ctl.app.rendering import RenderOptions
+from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.core.ids import NamespacedName

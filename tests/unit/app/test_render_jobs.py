@@ -11,7 +11,7 @@ import pytest
 
 from gitops_ctl.app import render_jobs
 from gitops_ctl.app.render_jobs import RETRY_S, RenderJobs
-from gitops_ctl.app.rendering import RenderOptions
+from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.revision_cache import DocumentCache
