@@ -11140,6 +11140,10 @@ spec:
                 maxLength: 256
                 type: string
                 description: IOS-XE release that the device runs.
+              devicePlatform:
+                maxLength: 256
+                type: string
+                description: Platform that the device announces. It decides which keys exist, and their defaults.
               unsaved:
                 type: boolean
                 description: The last write is in the running configuration, but not yet in the startup configuration.

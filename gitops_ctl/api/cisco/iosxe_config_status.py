@@ -253,6 +253,8 @@ class IOSXEConfigStatus(Model):
     """When the device was last read. While nothing changes, this is updated once an hour, not after every check."""
     device_release: ShortText | None = None
     """IOS-XE release that the device runs."""
+    device_platform: ShortText | None = None
+    """Platform that the device announces. It decides which keys exist, and their defaults."""
     unsaved: bool | None = None
     """The last write is in the running configuration, but not yet in the startup configuration."""
     retained: Annotated[tuple[PathText, ...], Field(max_length=MAX_RETAINED_ENTRIES)] = ()
