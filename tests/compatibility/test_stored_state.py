@@ -1,4 +1,4 @@
-"""State written by the baseline commit is read in full and never rewritten (see README.md)."""
+"""State written by a release is read in full and never rewritten (see README.md)."""
 
 import json
 import shutil
@@ -9,20 +9,27 @@ import pytest
 import yaml
 
 from gitops_ctl.api.base import parse
+from gitops_ctl.api.gitops.git_source import GitSource
 from gitops_ctl.api.gitops.trust_policy import TrustPolicyDocument
 from gitops_ctl.api.kinds import ALL_KINDS
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device.journal.store import ClaimJournal
 from gitops_ctl.fleet.ledger.codec import decode_ledger, encode_ledger
+from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.sharding import leases
+from gitops_ctl.sharding.plan import get_shard
+from gitops_ctl.source.restore import parse_acceptance
 from gitops_ctl.sync.inventory.store import decode_entry, encode_entry
+from gitops_ctl.trust.chain import Root
 from gitops_ctl.trust.policy.parser import load_policy
+from tests.compatibility.releases import FIXTURES, RELEASES, clone_repository, read_json
+from tests.support.git.repositories import RepoBuilder
+from tests.support.trust.scenario import TrustScenario
 
-STATE = Path(__file__).parent / "fixtures" / "state"
+STATE = FIXTURES / "0f9a7593" / "state"
+LATER = FIXTURES / "1b339986"
 MODELS = {model.__name__: model for model in ALL_KINDS}
-
-
-def read_json(path: Path) -> Any:
-    return json.loads(path.read_bytes())
 
 
 def drop_new_empty_fields(value: Any, stored: Any) -> Any:
@@ -37,11 +44,13 @@ def drop_new_empty_fields(value: Any, stored: Any) -> Any:
 
 def snapshot_files(directory: Path) -> dict[str, tuple[bytes, int, int]]:
     """Return the content, inode and modification time of every file except the lock."""
-    files = (path for path in directory.iterdir() if path.name != "lock")
+    files = (path for path in directory.rglob("*") if path.is_file() and path.name != "lock")
     return {path.name: (path.read_bytes(), path.stat().st_ino, path.stat().st_mtime_ns) for path in files}
 
 
-@pytest.mark.parametrize("path", sorted((STATE / "objects").iterdir()), ids=lambda path: path.stem)
+@pytest.mark.parametrize(
+    "path", sorted(FIXTURES.glob("*/state/objects/*")), ids=lambda path: f"{path.parts[-4]} {path.stem}"
+)
 def test_custom_resource_round_trips(path: Path):
     stored = read_json(path)
     assert drop_new_empty_fields(parse(MODELS[stored["kind"]], stored).to_dict(), stored) == stored
@@ -98,8 +107,9 @@ def test_claim_journal_is_read_in_full_and_left_untouched(tmp_path: Path):
     assert (tmp_path / "replay" / "claims.log").read_bytes() == before["claims.log"][0]
 
 
-def test_local_state_is_read_in_full_and_left_untouched(tmp_path: Path):
-    directory = shutil.copytree(STATE / "up", tmp_path / "up")
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+def test_local_state_is_read_in_full_and_left_untouched(release: Path, tmp_path: Path):
+    directory = shutil.copytree(release / "state" / "up", tmp_path / "up")
     before = snapshot_files(directory)
     system = SystemDirectory(directory)
     with system.lock():
@@ -110,10 +120,33 @@ def test_local_state_is_read_in_full_and_left_untouched(tmp_path: Path):
     assert snapshot_files(directory) == before
 
     system.write_state(state)
-    assert read_json(directory / "system.json").items() >= read_json(STATE / "up" / "system.json").items()
+    assert read_json(directory / "system.json").items() >= read_json(release / "state" / "up" / "system.json").items()
 
 
-def test_purging_local_state_keeps_files_that_were_there_before(tmp_path: Path):
-    directory = shutil.copytree(STATE / "up", tmp_path / "up")
+@pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+def test_purging_local_state_keeps_files_that_were_there_before(release: Path, tmp_path: Path):
+    directory = shutil.copytree(release / "state" / "up", tmp_path / "up")
     SystemDirectory(directory).remove()
     assert [path.name for path in directory.iterdir()] == ["notes.txt"]
+
+
+def test_a_recovery_is_verified_to_the_record_that_was_stored(tmp_path: Path):
+    stored = parse_acceptance(parse(GitSource, read_json(LATER / "state" / "objects" / "GitSource.json")).status)
+    assert stored is not None
+    repository = RepoBuilder(clone_repository(LATER, tmp_path))
+    verdict = TrustScenario(repository, Root(stored.root, stored.policy_digest)).verify()
+    assert (verdict.accepted, verdict.key_set_digest) == (stored.revision, stored.key_set_digest)
+    assert (verdict.recoveries, len(stored.recoveries)) == (stored.recoveries, 1)
+
+
+def test_replicas_of_two_releases_agree_on_shards_and_leases():
+    stored = read_json(LATER / "state" / "shards.json")
+    count = stored["count"]
+    sources = {NamespacedName(*name.split("/")): shard for name, shard in stored["sources"].items()}
+    assert {source: get_shard(source, count=count) for source in sources} == sources
+    assert leases.format_group_identity(count, LeaseTiming()) == stored["groupIdentity"]
+    assert [leases.format_replica_lease(number) for number in range(count)] == stored["replicaLeases"]
+    assert stored["fleetLease"] == leases.FLEET_LEASE
+    shards = leases.parse_listing(stored["leases"], count=count).shards
+    assert [leases.get_holder(shards[number]) for number in range(count)] == ["manager-a", "manager-b", ""]
+    assert leases.parse_polls(shards[1]) == {source for source, shard in sources.items() if shard == 1} != set()

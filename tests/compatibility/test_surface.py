@@ -1,32 +1,34 @@
-"""Everything that users and scripts could depend on at the baseline commit still exists (see README.md)."""
+"""Everything that users and scripts could depend on in a release still exists (see README.md)."""
 
-import json
-import subprocess
+from collections.abc import Callable
+from functools import cache
 from pathlib import Path
 
 import click
 import pytest
 
 from gitops_ctl.cli.main import cli, run
+from tests.compatibility.releases import RELEASES, clone_repository, read_json
 from tests.compatibility.surface import SURFACES, list_object_keys, list_output
 from tests.support.runner.cli import run_cli
 
-FIXTURES = Path(__file__).parent / "fixtures"
-COMMAND_OUTPUT = json.loads((FIXTURES / "surface" / "command_output.json").read_text())
+COMMANDS = [
+    pytest.param(release, command, baseline, id=f"{release.name} {command}")
+    for release in RELEASES
+    for command, baseline in read_json(release / "surface" / "command_output.json").items()
+]
 
 
 def read_baseline(name: str) -> set[str]:
-    lines = set((FIXTURES / "surface" / f"{name}.txt").read_text().splitlines())
+    """Return the lines of all releases. Each release records only what it added."""
+    lines = {line for release in RELEASES for line in (release / "surface" / f"{name}.txt").read_text().splitlines()}
     assert lines
     return lines
 
 
 @pytest.fixture(scope="module")
-def checkout(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    directory = tmp_path_factory.mktemp("checkout")
-    subprocess.run(["git", "clone", "--quiet", FIXTURES / "state" / "repository.bundle", directory], check=True)
-    subprocess.run(["git", "-C", directory, "remote", "remove", "origin"], check=True)
-    return directory
+def check_out(tmp_path_factory: pytest.TempPathFactory) -> Callable[[Path], Path]:
+    return cache(lambda release: clone_repository(release, tmp_path_factory.mktemp("checkout")))
 
 
 @pytest.mark.parametrize("name", SURFACES)
@@ -47,10 +49,9 @@ def test_json_objects_keep_their_keys():
     assert [sorted(keys) for keys in baseline if not any(keys <= other for other in current)] == []
 
 
-@pytest.mark.parametrize("command", COMMAND_OUTPUT)
-async def test_command_keeps_its_output_and_exit_code(command: str, checkout: Path, tmp_path: Path):
-    baseline = COMMAND_OUTPUT[command]
-    result = await run_cli(*command.split(), "-o", "json", cwd=checkout, kubeconfig=tmp_path / "missing")
+@pytest.mark.parametrize(("release", "command", "baseline"), COMMANDS)
+async def test_command_keeps_its_output_and_exit_code(release, command, baseline, check_out, tmp_path: Path):
+    result = await run_cli(*command.split(), "-o", "json", cwd=check_out(release), kubeconfig=tmp_path / "missing")
     assert result.code == baseline["exitCode"], result.err
     assert sorted(set(baseline["output"]) - set(list_output(result.json))) == []
 
