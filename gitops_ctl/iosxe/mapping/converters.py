@@ -140,6 +140,14 @@ def _format_clock_time(value: JsonValue) -> str:
     return re.sub(r"^0(?=[0-9])", "", str(value))
 
 
+def _strip_lines(text: str) -> str:
+    return "\n".join(line.strip() for line in text.split("\n"))
+
+
+def _strip_line_ends(text: str) -> str:
+    return "\n".join(line.rstrip() for line in text.split("\n"))
+
+
 CONVERTERS: Final[dict[str, Converter]] = {
     # {ids, ranges} to "10,20,110-119"
     "vlan_set": Converter(
@@ -167,4 +175,6 @@ CONVERTERS: Final[dict[str, Converter]] = {
     "clock_time": Converter(_format_clock_time, str, _format_clock_time),
     # A BGP community, which a device may return as one number: 4259840001 is 65000:1
     "community": Converter(str, str, _normalize_community),
+    # The text of a banner, whose lines a device returns with other spaces at both ends
+    "banner": Converter(str, _strip_line_ends, _strip_lines),
 }

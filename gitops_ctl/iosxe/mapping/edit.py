@@ -5,6 +5,7 @@ from typing import Final
 
 from lxml import etree
 
+from gitops_ctl.iosxe.mapping.device_forms import select_moved_nodes, write_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.native_xml import append_children, create_element
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
@@ -12,6 +13,7 @@ from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans
 from gitops_ctl.iosxe.plan.model import EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import is_order_significant
 from gitops_ctl.iosxe.plan.ownership import Ownership
+from gitops_ctl.iosxe.plan.stored_forms import address_edit
 
 _NETCONF: Final = "urn:ietf:params:xml:ns:netconf:base:1.0"
 _OPERATION: Final = f"{{{_NETCONF}}}operation"
@@ -25,7 +27,7 @@ def build_filter(desired: ConfigNode, ownership: Ownership) -> etree._Element:
     if not len(native):
         # An empty element would select the whole configuration.
         etree.SubElement(native, f"{{{desired.schema.namespace}}}hostname")
-    return native
+    return select_moved_nodes(native)
 
 
 def _select(
@@ -46,8 +48,8 @@ def _select(
 def build_edit(plan: Plan) -> etree._Element:
     """Return the `native` element for an edit-config with the default operation merge. It holds secrets."""
     native = _create_root(plan.desired.schema)
-    _append_edits(native, plan.edit)
-    return native
+    _append_edits(native, address_edit(plan.edit))
+    return write_moved_nodes(native)
 
 
 def _append_edits(parent: etree._Element, edit: EditNode) -> None:
@@ -98,8 +100,8 @@ def _merge_edit(edit: EditNode) -> ConfigNode:
 def build_reverse_edit(plan: Plan) -> etree._Element:
     """Return the edit that undoes the plan, for a device that cannot roll back. It holds secrets."""
     native = _create_root(plan.desired.schema)
-    _append_reverse(native, plan.edit)
-    return native
+    _append_reverse(native, address_edit(plan.edit, reversing=True))
+    return write_moved_nodes(native)
 
 
 def _append_reverse(parent: etree._Element, edit: EditNode) -> None:

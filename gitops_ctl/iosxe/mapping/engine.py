@@ -18,6 +18,7 @@ from gitops_ctl.iosxe.mapping.data import (
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.render import TableRenderer
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
 from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
 
@@ -91,6 +92,7 @@ def _render(
             renderer.render(table.variants, data, (), (root,))
             diagnostics.extend(find_unused(data))
     diagnostics.extend(_finish_tree(root))
+    split_vlan_entries(root)
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
         diagnostics.extend(
             MappingDiagnostic(

@@ -7,6 +7,7 @@ from typing import Any
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
 from gitops_ctl.iosxe.mapping.reverse import TableReader
+from gitops_ctl.iosxe.mapping.spanning_tree import group_priorities
 from gitops_ctl.iosxe.mapping.table import Shape, list_table_keys, load_table
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.plan.diff import compute_plan
@@ -31,6 +32,7 @@ def import_configuration(observed: ConfigNode, *, release: str = "", keep_secret
         table = load_table(key)
         if (value := reader.read(table.variants, table.shape, (), (observed,))) is not None:
             configuration[key] = value
+    group_priorities(configuration)
     while True:
         # Warnings count too: a value that has no effect would only seem to be managed.
         diagnostics = validate_configuration(configuration, release=release)

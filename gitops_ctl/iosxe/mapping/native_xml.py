@@ -3,8 +3,10 @@
 from lxml import etree
 
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.iosxe.mapping.device_forms import read_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, build_node_id
 from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans, join_lines, split_lines
 
@@ -45,7 +47,8 @@ def parse_native(native: etree._Element | None, mask: SecretMask | None = None) 
     """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
     root = ConfigNode(load_facts())
     if native is not None:
-        _parse_children(native, root, mask)
+        _parse_children(read_moved_nodes(native), root, mask)
+        split_vlan_entries(root)
     return root
 
 
@@ -66,6 +69,8 @@ def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: S
     keys = tuple((element.text if leaf is schema else element.findtext(leaf.tag)) or "" for leaf in leaves)
     node_id = build_node_id(name, schema, keys)
     node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
+    if node.schema is not schema:
+        node.stored = (ConfigNode(schema, node_id, keys),)
     if schema.kind == "leaf":
         node.value = element.text or ""
     elif schema.kind != "leaf-list":

@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.iosxe.mapping.device_forms import resolve_synonym
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.values import normalize_value
@@ -26,6 +27,8 @@ class ConfigNode:
         permanent, keep: the node is not deleted if it existed before; is never deleted.
         pointer: the place in the data that a desired node comes from.
         unmapped: the XML of the observed children that no table names, by tag.
+        stored: what the device holds and the tree shows in another form: the entries of `spanning-tree`, or a
+            second node with this id.
     """
 
     schema: YangNode
@@ -43,6 +46,7 @@ class ConfigNode:
     keep: bool = False
     pointer: str = ""
     unmapped: dict[str, list[bytes]] | None = None
+    stored: tuple["ConfigNode", ...] = ()
 
     @property
     def key(self) -> str:
@@ -82,8 +86,10 @@ class DesiredConfig(ConfigNode):
 def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:
     """Return the id of a node, the same for every spelling of its keys."""
     if not keys:
-        return (name,)
-    return (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
+        return resolve_synonym((name,))
+    return resolve_synonym(
+        (name, *(normalize_value(leaf, key) for leaf, key in zip(schema.key_nodes, keys, strict=True)))
+    )
 
 
 def format_path(nodes: Iterable[ConfigNode]) -> str:

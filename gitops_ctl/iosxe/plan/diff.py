@@ -15,6 +15,7 @@ from gitops_ctl.iosxe.plan.changes import diff_trees, format_owned_path, list_ed
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import order_entries
 from gitops_ctl.iosxe.plan.ownership import UNKNOWN, Ownership, confirm_record, find_owned_id, hash_content, is_written
+from gitops_ctl.iosxe.plan.snmp_users import assume_users
 
 __all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "settle_ownership"]
 
@@ -234,6 +235,7 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _Nod
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
     """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
     planner = _Planner(desired.mask)
+    observed = assume_users(observed, ownership, desired)
     edits, children, pending = planner.plan_children(desired, observed, ownership, ())
     edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
     return Plan(
@@ -251,6 +253,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
 def is_applied(plan: Plan, observed: ConfigNode) -> bool:
     """Return True if the device shows the result of the plan. Secrets are not compared."""
     planner = _Planner(plan.desired.mask, verifying=True)
+    observed = assume_users(observed, plan.ownership, plan.desired)
     edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
     return not any(_is_change(edit) for edit in edits)
 

@@ -8,7 +8,9 @@ import msgspec
 from msgspec.structs import replace
 
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.iosxe.mapping.device_forms import resolve_synonym
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.spanning_tree import parse_entry_id
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
@@ -61,7 +63,22 @@ def decode_ownership(text: str) -> Ownership:
             "status.ownership is damaged or was written by a newer version",
             hint="run the newer worker, or delete the IOSXEConfig so that the Sync creates it again",
         )
+    for name in ownership.children.keys() & {"aaa", "router", "spanning-tree"}:
+        _rename_records(ownership.children[name], has_vlan_sets=name == "spanning-tree")
     return ownership
+
+
+def _rename_records(parent: Ownership, *, has_vlan_sets: bool = False) -> None:
+    """Earlier versions recorded a node under the form that they sent, and a range of VLANs as one entry."""
+    children = {}
+    for owned_id, record in parent.children.items():
+        _rename_records(record)
+        node_id = tuple(owned_id.split("\t"))
+        vlans = parse_entry_id(node_id) if has_vlan_sets else ()
+        for renamed in [f"vlan\t{vlan}" for vlan in vlans] or ["\t".join(resolve_synonym(node_id))]:
+            if renamed not in children or not record.implicit:
+                children[renamed] = record
+    parent.children = children
 
 
 def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:

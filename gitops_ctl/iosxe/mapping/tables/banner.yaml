@@ -1,5 +1,5 @@
 $at: banner
-exec: {$to: exec/banner, $multiline: true}
-login: {$to: login/banner, $multiline: true}
-motd: {$to: motd/banner, $multiline: true}
-prompt_timeout: {$to: prompt-timeout/banner, $multiline: true}
+exec: {$to: exec/banner, $multiline: true, $convert: banner}
+login: {$to: login/banner, $multiline: true, $convert: banner}
+motd: {$to: motd/banner, $multiline: true, $convert: banner}
+prompt_timeout: {$to: prompt-timeout/banner, $multiline: true, $convert: banner}

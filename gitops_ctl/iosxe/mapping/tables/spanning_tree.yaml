@@ -8,7 +8,7 @@ extend_system_id: {$to: extend/system-id, $permanent: always}
 mst_instances:
   $list: mst/configuration/instance[id={id}]
   vlans: {$items: vlan-ids, $convert: vlan_ids, $default: 1-4093}
-# To delete an entry of this list is `no spanning-tree vlan`: it turns the protocol off for that VLAN.
+# These entries are compared per VLAN and sent as ranges; see mapping/spanning_tree.py. Only the priority is ours.
 vlans:
   - $list: vlan[id={id}]
     $when: "!vlans"
@@ -21,4 +21,7 @@ vlans:
       - {$items: "vlan[id={.}]", $convert: vlan_ids, $permanent: always}
       - {$items: "vlan[id={.}]/priority", $convert: vlan_ids, $value: "{priority}"}
 disabled:
-  vlans: {$items: "vlan[id={.}]", $convert: vlan_ids, $value: false}
+  vlans:
+    $unsupported: >-
+      the YANG model cannot show that the protocol is off for a VLAN, so the change could be neither checked nor
+      rolled back; the command is `no spanning-tree vlan`
