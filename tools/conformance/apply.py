@@ -14,7 +14,7 @@ from tools.conformance.netconfd import Netconfd
 class ManagedDevice:
     """A server, and what the engine owns on it."""
 
-    def __init__(self, server: Netconfd, release: str = "") -> None:
+    def __init__(self, server: Netconfd, release: str = "17.15") -> None:
         self._server = server
         self._release = release
         self._mask = SecretMask(b"conformance")

@@ -1,49 +1,64 @@
-"""`python -m tools.yang.facts YANG_DIR [--check]`: generate yang-facts.json and report rows that name no YANG node."""
+"""`python -m tools.yang.facts RELEASES_DIR [--check]`: generate yang-facts.json and report rows that name no YANG node."""
 
 import argparse
 import difflib
+import gc
 import hashlib
 import os
 import sys
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
+from functools import cache
 from pathlib import Path
+from typing import Any
 
 import msgspec
 import yaml
 
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS
-from gitops_ctl.iosxe.mapping.facts import FACTS_FILE, MODULE_PREFIX, NodeRecord
+from gitops_ctl.iosxe.mapping.facts import (
+    FACTS_FILE,
+    MODULE_PREFIX,
+    OTHER_PLATFORM,
+    NodeRecord,
+    Target,
+    YangType,
+    select_targets,
+)
+from gitops_ctl.iosxe.mapping.profile import PLATFORMS, RELEASES
 from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, PathStep, PathTemplate, TableError, Template
 from gitops_ctl.iosxe.mapping.table import Group, Row, Shape, find_shape, list_table_keys, load_table
-from tools.yang.schema import Modules, SchemaNode
+from tools.yang.releases import MergedNode, load_releases
 from tools.yang.types import resolve_default, resolve_type
 
 
 class FactsBuilder:
     """Walks the tables through the YANG tree and collects the nodes that they reach."""
 
-    def __init__(self, modules: Modules) -> None:
-        self.modules = modules
-        self.problems: list[str] = []
-        self._used: set[SchemaNode] = {modules.native}
-        self._secret: set[SchemaNode] = set()
-        self._compare: dict[SchemaNode, str] = {}
+    def __init__(self, native: MergedNode) -> None:
+        self.native = native
+        self._errors: dict[str, str] = {}
+        self._resolved: set[str] = set()
+        self._used: set[MergedNode] = {native}
+        self._secret: set[MergedNode] = set()
+        self._compare: dict[MergedNode, str] = {}
 
     def add_variants(
         self,
         variants: Iterable[Row | Group],
         shape: Shape,
         scopes: tuple[Shape, ...],
-        bases: list[SchemaNode],
+        bases: list[MergedNode],
         where: str,
     ) -> None:
         for variant in variants:
             inner = (*scopes, shape) if isinstance(variant, Group) else scopes
+            label = f"{where}: {variant.path.text}"
             try:
                 targets = self._resolve(variant, shape, inner, bases)
             except TableError as error:
-                self.problems.append(f"{where}: {variant.path.text}: {error}")
+                self._errors.setdefault(label, str(error))
                 continue
+            self._resolved.add(label)
             if isinstance(variant, Group):
                 for key, children in variant.children.items():
                     self.add_variants(children, shape.children[key], inner, targets, f"{where}.{key}")
@@ -51,7 +66,11 @@ class FactsBuilder:
             else:
                 self._add_row(variant, shape, scopes, targets)
 
-    def _add_row(self, row: Row, shape: Shape, scopes: tuple[Shape, ...], targets: list[SchemaNode]) -> None:
+    def list_problems(self) -> list[str]:
+        """Return the rows that name no node in any release, below any form of their group."""
+        return [f"{label}: {error}" for label, error in self._errors.items() if label not in self._resolved]
+
+    def _add_row(self, row: Row, shape: Shape, scopes: tuple[Shape, ...], targets: list[MergedNode]) -> None:
         is_secret = shape.secret if row.value is None else _has_secret(row.value, shape, scopes)
         for target in targets:
             self._use(target)
@@ -61,13 +80,13 @@ class FactsBuilder:
                 self._compare[target] = row.converter
 
     def _resolve(
-        self, variant: Row | Group, shape: Shape, scopes: tuple[Shape, ...], bases: list[SchemaNode]
-    ) -> list[SchemaNode]:
+        self, variant: Row | Group, shape: Shape, scopes: tuple[Shape, ...], bases: list[MergedNode]
+    ) -> list[MergedNode]:
         nodes = list(dict.fromkeys(self._find_start(variant.path, base) for base in bases))
         for step in variant.path.steps:
             nodes = _find_children(step, nodes)
             for node in nodes:
-                for key in node.keys:
+                for key in step.keys:
                     if _has_secret(step.keys[key], shape, scopes):
                         self._secret.add(node.children[key])
         if isinstance(variant, Group):
@@ -83,17 +102,17 @@ class FactsBuilder:
             raise TableError(problem)
         return nodes
 
-    def _find_start(self, path: PathTemplate, base: SchemaNode) -> SchemaNode:
-        node = self.modules.native if path.absolute else base
+    def _find_start(self, path: PathTemplate, base: MergedNode) -> MergedNode:
+        node = self.native if path.absolute else base
         for _ in range(path.up):
             if node.parent is None:
                 raise TableError("the path leaves native")
             node = node.parent
         return node
 
-    def _use(self, node: SchemaNode | None) -> None:
+    def _use(self, node: MergedNode | None) -> None:
         while node is not None and node not in self._used:
-            self._used.update([node, *(node.children[key] for key in node.keys)])
+            self._used.update([node, *(node.children[key] for keys in node.key_sets for key in keys)])
             node = node.parent
 
     def format_facts(self) -> bytes:
@@ -107,19 +126,20 @@ class FactsBuilder:
             assert table.setdefault(identifier, encoded) == encoded
             return identifier
 
-        def store_node(node: SchemaNode) -> str:
-            members = resolve_type(node)
+        @cache
+        def store_type(members: tuple[YangType, ...]) -> str:
+            return store(types, members[0].base, members) if members else ""
+
+        def store_node(node: MergedNode) -> str:
+            forms = _read_forms(node, store_type)
+            above = set((node.parent or node).targets)
             record = NodeRecord(
                 name=node.name,
-                module=node.module.removeprefix(MODULE_PREFIX),
-                kind=node.kind,
-                keys=node.keys,
-                type=store(types, members[0].base, members) if members else "",
-                default=resolve_default(node),
-                cases=node.cases,
-                user_ordered=node.get("ordered-by") == "user",
+                **next(iter(forms.values())),
                 secret=node in self._secret,
                 compare=self._compare.get(node, ""),
+                missing=_format_targets(above - forms.keys(), above),
+                differences=_list_differences(forms),
                 children={name: store_node(child) for name, child in node.children.items() if child in self._used},
             )
             return store(nodes, node.name, record)
@@ -127,16 +147,58 @@ class FactsBuilder:
         def format_lines(table: dict[str, bytes]) -> bytes:
             return b",\n".join(b'"%s":%s' % (key.encode(), value) for key, value in sorted(table.items()))
 
-        root = store_node(self.modules.native)
-        header = f'{{"release":"{self.modules.release}","root":"{root}",\n'.encode()
+        root = store_node(self.native)
+        header = f'{{"root":"{root}",\n'.encode()
         return header + b'"types":{\n%s},\n"nodes":{\n%s}}\n' % (format_lines(types), format_lines(nodes))
+
+
+def _read_forms(node: MergedNode, store_type: Callable[[tuple[YangType, ...]], str]) -> dict[Target, dict[str, Any]]:
+    """Return the fields of the node's record for each release and platform that has it, the newest first."""
+
+    @cache
+    def read(release: str, platform: str) -> dict[str, Any]:
+        source = node.by_release[release]
+        return {
+            "module": source.place.module.removeprefix(MODULE_PREFIX),
+            "kind": source.kind,
+            "keys": source.keys,
+            "type": store_type(resolve_type(source, platform)),
+            "default": resolve_default(source, platform),
+            "cases": source.place.cases,
+            "user_ordered": source.get("ordered-by") == "user",
+        }
+
+    return {
+        (release, platform): read(release, platform if node.by_release[release].is_deviated else "")
+        for release, platform in node.targets
+    }
+
+
+def _list_differences(forms: dict[Target, dict[str, Any]]) -> dict[str, dict[str, Any]]:
+    newest = next(iter(forms.values()))
+    differences: dict[bytes, set[Target]] = {}
+    for target, form in forms.items():
+        if form != newest:
+            changed = {key: value for key, value in form.items() if value != newest[key]}
+            differences.setdefault(msgspec.json.encode(changed), set()).add(target)
+    return {_format_targets(where, set(forms)): msgspec.json.decode(changed) for changed, where in differences.items()}
+
+
+def _format_targets(targets: set[Target], among: set[Target]) -> str:
+    """Return few words that select these targets, and no other of `among`."""
+    words, left = [], set(targets)
+    for word in (*RELEASES, *PLATFORMS, OTHER_PLATFORM, *map("/".join, sorted(targets))) if targets else ():
+        if (selected := select_targets(word) & among) <= targets and selected & left:
+            words.append(word)
+            left -= selected
+    return " ".join(words)
 
 
 def _has_secret(template: Template, shape: Shape, scopes: tuple[Shape, ...]) -> bool:
     return any(find_shape(placeholder.variable, shape, scopes).secret for placeholder in template.placeholders)
 
 
-def _find_children(step: PathStep, parents: list[SchemaNode]) -> list[SchemaNode]:
+def _find_children(step: PathStep, parents: list[MergedNode]) -> list[MergedNode]:
     name = step.name
     if name.placeholders:
         named = [child for parent in parents for key, child in parent.children.items() if name.match(key) is not None]
@@ -145,33 +207,34 @@ def _find_children(step: PathStep, parents: list[SchemaNode]) -> list[SchemaNode
     if not named:
         similar = difflib.get_close_matches(name.text, parents[0].children, n=4, cutoff=0.5)
         raise TableError(f"no {name.text} in {parents[0].name}; similar: {', '.join(similar) or 'none'}")
-    nodes = [node for node in named if set(node.keys) == step.keys.keys()]
+    nodes = [node for node in named if step.keys.keys() in map(set, node.key_sets)]
     if not nodes:
-        raise TableError(f"{named[0].name} has the keys [{' '.join(named[0].keys)}]")
+        raise TableError(f"{named[0].name} has the keys [{' '.join(named[0].key_sets[0])}]")
     return nodes
 
 
-def _can_write(row: Row, node: SchemaNode) -> bool:
-    if node.kind == "container" or (node.parent is not None and node.name in node.parent.keys):
+def _can_write(row: Row, node: MergedNode) -> bool:
+    if node.kind == "container" or (node.parent is not None and node.name in node.parent.key_sets[0]):
         return False
     last = row.path.steps[-1].name.placeholders if row.path.steps else ()
     # A value that names the node is not also the value of that node.
     if row.value is None and node.kind.startswith("leaf") and any(part.variable == OWN_VALUE for part in last):
-        return all(member.base == "empty" for member in resolve_type(node))
+        return all(member.base == "empty" for member in resolve_type(node.newest))
     return True
 
 
 def build_facts(directory: Path) -> tuple[bytes, list[str]]:
     """Return the content of yang-facts.json and the problems in the tables."""
-    builder = FactsBuilder(Modules(directory))
+    builder = FactsBuilder(load_releases(directory))
+    problems = []
     for key in list_table_keys():
         try:
             table = load_table(key)
         except (TableError, yaml.YAMLError) as error:
-            builder.problems.append(f"{key}: {error}")
+            problems.append(f"{key}: {error}")
         else:
-            builder.add_variants(table.variants, table.shape, (), [builder.modules.native], key)
-    return builder.format_facts(), builder.problems
+            builder.add_variants(table.variants, table.shape, (), [builder.native], key)
+    return builder.format_facts(), [*problems, *builder.list_problems()]
 
 
 def main() -> int:
@@ -179,6 +242,7 @@ def main() -> int:
     parser.add_argument("yang", type=Path)
     parser.add_argument("--check", action="store_true", help="fail if the file is out of date; write nothing")
     arguments = parser.parse_args()
+    gc.disable()  # the trees are large, and live until the end
     content, problems = build_facts(arguments.yang)
     if not arguments.check:
         partial = FACTS_FILE.with_suffix(f".{os.getpid()}")

@@ -12,9 +12,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
+from typing import NamedTuple
 
-from gitops_ctl.iosxe.mapping.facts import MODULE_PREFIX
-from gitops_ctl.iosxe.mapping.syntax import ETHERNET_TYPES
+from gitops_ctl.iosxe.mapping.facts import MODULE_PREFIX, OTHER_PLATFORM
+from tools.yang.module_sets import read_module_sets
 
 DATA_KEYWORDS = {"container", "list", "leaf", "leaf-list"}
 _SKIPPED = {"description", "reference", "revision", "must", "when", "contact", "organization"}
@@ -33,6 +34,9 @@ class Statement:
     def get(self, keyword: str) -> str | None:
         return next((child.argument for child in self.children if child.keyword == keyword), None)
 
+    def find_import(self, prefix: str) -> str | None:
+        return next((item.argument for item in self.file.find_all("import") if item.get("prefix") == prefix), None)
+
     @property
     def file(self) -> "Statement":
         return self if self.parent is None else self.parent.file
@@ -44,7 +48,7 @@ class Statement:
 
 @dataclass(frozen=True)
 class Change:
-    """An `augment` or `refine` that applies `path` steps further down."""
+    """An `augment`, `refine` or `deviation` that applies `path` steps further down."""
 
     path: tuple[str, ...]
     statement: Statement
@@ -59,7 +63,7 @@ class Modules:
             directory = max((path.parent for path in directory.glob("*/*.yang")), default=directory)
         self.release = directory.name
         self.files = _parse_files(sorted(directory.glob("*.yang")))
-        _add_newer_nodes(self.files)
+        self.module_sets = read_module_sets(directory)
         self._definitions = {
             (file.module, child.keyword, child.argument): child for file in self.files for child in file.children
         }
@@ -69,36 +73,72 @@ class Modules:
     def find_definition(self, keyword: str, reference: Statement) -> Statement:
         """Return the grouping or typedef that a `uses` or `type` names."""
         prefix, _, name = reference.argument.rpartition(":")
-        imported = [item.argument for item in reference.file.find_all("import") if item.get("prefix") == prefix]
+        imported = reference.find_import(prefix)
         scope = None if imported else reference.parent
         while scope is not None:
             for candidate in scope.find_all(keyword):
                 if candidate.argument == name:
                     return candidate
             scope = scope.parent
-        return self._definitions[imported[0] if imported else reference.module, keyword, name]
+        return self._definitions[imported or reference.module, keyword, name]
+
+    def select_platforms(self, platforms: frozenset[str], statement: Statement) -> frozenset[str]:
+        """Return the platforms that have the features which a statement needs."""
+        for condition in statement.find_all("if-feature"):
+            platforms = frozenset(
+                platform
+                for platform in platforms
+                if platform == OTHER_PLATFORM or self._has_features(platform, condition)
+            )
+        return platforms
+
+    def _has_features(self, platform: str, condition: Statement) -> bool:
+        def holds(factor: str) -> bool:
+            prefix, _, name = factor.rsplit(maxsplit=1)[-1].rpartition(":")
+            module = condition.find_import(prefix) or condition.module
+            return (name in self.module_sets[platform].get(module, ())) != (factor.split(maxsplit=1)[0] == "not")
+
+        if "(" in condition.argument:
+            raise SystemExit(f"{condition.module}: cannot read the brackets of if-feature {condition.argument}")
+        terms = re.split(r"\sor\s", condition.argument)
+        return any(all(map(holds, re.split(r"\sand\s", term))) for term in terms)
+
+    def list_implementers(self, module: str) -> frozenset[str]:
+        """Return the platforms that implement a module."""
+        return frozenset(platform for platform, modules in self.module_sets.items() if module in modules)
 
     @cached_property
     def native(self) -> "SchemaNode":
         module = f"{MODULE_PREFIX}native"
-        augments = [
-            Change(split_path(augment.argument), augment, file.module)
+        changes = [
+            Change(split_path(change.argument), change, file.module)
             for file in self.files
-            for augment in file.find_all("augment")
+            for change in (*file.find_all("augment"), *file.find_all("deviation"))
         ]
+        statement = self._definitions[module, "container", "native"]
         return SchemaNode(
-            self, self._definitions[module, "container", "native"], module, None, _descend(augments, "native"), ()
+            self,
+            statement,
+            None,
+            _Place(module, _descend(changes, "native"), (), frozenset((OTHER_PLATFORM, *self.module_sets))),
         )
+
+
+class _Place(NamedTuple):
+    """What a statement inherits from those around it."""
+
+    module: str
+    changes: list[Change]
+    cases: tuple[tuple[str, str], ...]
+    platforms: frozenset[str]
 
 
 @dataclass(eq=False)
 class SchemaNode:
     modules: Modules
     statement: Statement
-    module: str
     parent: "SchemaNode | None"
-    changes: list[Change]
-    cases: tuple[tuple[str, str], ...]
+    place: _Place
 
     @property
     def name(self) -> str:
@@ -112,74 +152,81 @@ class SchemaNode:
     def keys(self) -> tuple[str, ...]:
         return tuple((self.get("key") or "").split())
 
-    def get(self, keyword: str) -> str | None:
-        refined = (c.statement.get(keyword) for c in self.changes if not c.path and c.statement.keyword == "refine")
-        return next((value for value in refined if value is not None), self.statement.get(keyword))
+    @cached_property
+    def is_deviated(self) -> bool:
+        return any(not change.path and change.statement.keyword == "deviation" for change in self.place.changes)
+
+    def get(self, keyword: str, platform: str = "") -> str | None:
+        statement = self.find(keyword, platform)
+        return statement.argument if statement else None
+
+    def find(self, keyword: str, platform: str = "") -> Statement | None:
+        """Return a substatement, after refinements and the deviations of the platform."""
+        own = [change for change in self.place.changes if not change.path]
+        owners = [*(change.statement for change in own if change.statement.keyword == "refine"), self.statement]
+        found = next((item for owner in owners for item in owner.find_all(keyword)), None)
+        for change in own:
+            for deviate in change.statement.find_all("deviate"):
+                if (items := deviate.find_all(keyword)) and platform in self.modules.list_implementers(change.module):
+                    found = None if deviate.argument == "delete" else items[0]
+        return found
 
     @cached_property
     def children(self) -> dict[str, "SchemaNode"]:
         """By name. Of two siblings with one name, the later or obsolete one is `module:name`."""
-        nodes = list(self._expand_body(self.statement, self.module, self.changes, ()))
+        nodes = list(self._expand_body(self.statement, self.place._replace(cases=())))
         children: dict[str, SchemaNode] = {}
         for node in sorted(nodes, key=lambda node: node.get("status") == "obsolete"):
-            prefixed = f"{node.module.removeprefix(MODULE_PREFIX)}:{node.name}"
+            prefixed = f"{node.place.module.removeprefix(MODULE_PREFIX)}:{node.name}"
             children[prefixed if node.name in children else node.name] = node
         return children
 
-    def _expand_body(
-        self, owner: Statement, module: str, changes: list[Change], cases: tuple
-    ) -> Iterator["SchemaNode"]:
+    def _expand_body(self, owner: Statement, place: _Place) -> Iterator["SchemaNode"]:
         choice = owner.argument if owner.keyword == "choice" else ""
-        yield from self._expand(owner.children, module, changes, cases, choice)
-        for change in changes:
+        yield from self._expand(owner, place, choice)
+        for change in place.changes:
             if not change.path and change.statement.keyword == "augment":
-                yield from self._expand(change.statement.children, change.module, changes, cases, choice)
+                platforms = place.platforms & {OTHER_PLATFORM, *self.modules.list_implementers(change.module)}
+                platforms = self.modules.select_platforms(platforms, change.statement)
+                yield from self._expand(
+                    change.statement, place._replace(module=change.module, platforms=platforms), choice
+                )
 
-    def _expand(
-        self, statements: list[Statement], module: str, changes: list[Change], cases: tuple, choice: str
-    ) -> Iterator["SchemaNode"]:
-        for statement in statements:
+    def _expand(self, owner: Statement, place: _Place, choice: str) -> Iterator["SchemaNode"]:
+        for statement in owner.children:
             if statement.keyword == "uses":
                 grouping = self.modules.find_definition("grouping", statement)
                 own = [c for c in statement.children if c.keyword in {"augment", "refine"}]
-                inner = [*changes, *(Change(split_path(c.argument), c, module) for c in own)]
-                yield from self._expand(grouping.children, module, inner, cases, choice)
+                changes = [*place.changes, *(Change(split_path(c.argument), c, place.module) for c in own)]
+                platforms = self.modules.select_platforms(place.platforms, statement)
+                yield from self._expand(grouping, place._replace(changes=changes, platforms=platforms), choice)
             elif statement.keyword in {"choice", "case", *DATA_KEYWORDS}:
-                below = _descend(changes, statement.argument)
-                inner_cases = (*cases, (choice, statement.argument)) if choice else cases
+                inner = self._enter(statement, place)
+                if choice:
+                    inner = inner._replace(cases=(*place.cases, (choice, statement.argument)))
                 if choice and statement.keyword != "case":
                     # The short form of a case has a step of its own in schema paths.
-                    below = _descend(below, statement.argument)
+                    inner = self._enter(statement, inner)
                 if statement.keyword in DATA_KEYWORDS:
-                    yield SchemaNode(self.modules, statement, module, self, below, inner_cases)
+                    yield SchemaNode(self.modules, statement, self, inner)
                 else:
-                    yield from self._expand_body(statement, module, below, inner_cases)
+                    yield from self._expand_body(statement, inner)
+
+    def _enter(self, statement: Statement, place: _Place) -> _Place:
+        changes = _descend(place.changes, statement.argument)
+        platforms = self.modules.select_platforms(place.platforms, statement)
+        for change in changes:
+            if not change.path and change.statement.get("deviate") == "not-supported":
+                platforms -= self.modules.list_implementers(change.module)
+            elif not change.path and change.statement.keyword == "refine":
+                platforms = self.modules.select_platforms(platforms, change.statement)
+        return _Place(place.module, changes, place.cases, platforms)
 
 
 def split_path(path: str) -> tuple[str, ...]:
     """Return the steps of a schema or leafref path without prefixes and predicates."""
     steps = re.sub(r"\[.*?\]|\s", "", path, flags=re.DOTALL).split("/")
     return tuple(step.rpartition(":")[2] for step in steps if step)
-
-
-def _add_newer_nodes(files: list[Statement]) -> None:
-    """Add the one container that a table needs from a later release: OSPF's non-passive interfaces, new in 17.16.1."""
-
-    def build_list(name: str, parent: str = "") -> tuple:
-        reference = ("type", "leafref", [("path", f"/native/interface/{parent}{name}/name", [])])
-        return "list", name, [("key", "name", []), ("leaf", "name", [reference])]
-
-    subinterfaces = (
-        "container",
-        "Port-channel-subinterface",
-        [build_list("Port-channel", "Port-channel-subinterface/")],
-    )
-    types = (*ETHERNET_TYPES, "Loopback", "Vlan", "Port-channel", "Tunnel", "BDI")
-    interfaces = ("container", "disable-interface", [*map(build_list, types), subinterfaces])
-    container = ("container", "passive-interface-config", [("leaf", "default", [("type", "empty", [])]), interfaces])
-    for grouping in (grouping for file in files for grouping in file.find_all("grouping")):
-        if grouping.argument == "config-ospf-passive-interface-grouping" and len(grouping.children) == 1:
-            grouping.children.append(_build_statement(container, grouping))
 
 
 def _descend(changes: list[Change], name: str) -> list[Change]:

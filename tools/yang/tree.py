@@ -18,8 +18,11 @@ def print_children(node: SchemaNode, depth: int, indent: str = "") -> None:
             child.kind if child.kind in {"presence", "leaf-list"} else "",
             (describe_type(leaf)[:70] if leaf.has_value else "empty") if leaf.type else "",
             "" if default is None else f"default={default}",
-            " ".join(f"({choice}:{case})" for choice, case in child.cases),
+            " ".join(f"({choice}:{case})" for choice, case in child.place.cases),
             child.get("status") or "",
+            ""
+            if child.place.platforms == node.place.platforms
+            else f"not on {' '.join(sorted(node.place.platforms - child.place.platforms))}",
         ]
         print(indent + " ".join(filter(None, [name + ("" if leaf.type else "/"), *notes])))
         if depth > 1:

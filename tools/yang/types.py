@@ -15,19 +15,22 @@ _INTEGERS = {
 }
 _BASES = {"decimal64": "decimal", "boolean": "boolean", "empty": "empty", "enumeration": "enumeration"}
 _STRINGS = {"string", "binary", "bits", "identityref", "instance-identifier"}
+_RESOLVED: dict[Statement, list[YangType]] = {}
 
 
-def resolve_type(node: SchemaNode) -> tuple[YangType, ...]:
-    statements = node.statement.find_all("type")
-    return tuple(dict.fromkeys(_resolve(statements[0], node))) if statements else ()
+def resolve_type(node: SchemaNode, platform: str = "") -> tuple[YangType, ...]:
+    statement = node.find("type", platform)
+    return tuple(dict.fromkeys(_resolve(statement, node))) if statement else ()
 
 
-def resolve_default(node: SchemaNode) -> str | None:
-    default, owner = node.get("default"), node.statement
-    while default is None and node.kind == "leaf" and not _is_builtin(owner.find_all("type")[0].argument):
-        owner = node.modules.find_definition("typedef", owner.find_all("type")[0])
-        default = owner.get("default")
-    return default if node.kind == "leaf" else None
+def resolve_default(node: SchemaNode, platform: str = "") -> str | None:
+    if node.kind != "leaf":
+        return None
+    default, statement = node.get("default", platform), node.find("type", platform)
+    while default is None and statement and not _is_builtin(statement.argument):
+        typedef = node.modules.find_definition("typedef", statement)
+        default, statement = typedef.get("default"), typedef.find_all("type")[0]
+    return default
 
 
 def _is_builtin(name: str) -> bool:
@@ -35,6 +38,21 @@ def _is_builtin(name: str) -> bool:
 
 
 def _resolve(statement: Statement, node: SchemaNode) -> list[YangType]:
+    if statement not in _RESOLVED:
+        members = _resolve_anew(statement, node)
+        if _has_leafref(statement, node):
+            return members
+        _RESOLVED[statement] = members
+    return _RESOLVED[statement]
+
+
+def _has_leafref(statement: Statement, node: SchemaNode) -> bool:
+    if not _is_builtin(statement.argument):
+        statement = node.modules.find_definition("typedef", statement)
+    return statement.argument == "leafref" or any(_has_leafref(inner, node) for inner in statement.find_all("type"))
+
+
+def _resolve_anew(statement: Statement, node: SchemaNode) -> list[YangType]:
     name = statement.argument
     if name == "union":
         return [member for inner in statement.find_all("type") for member in _resolve(inner, node)]

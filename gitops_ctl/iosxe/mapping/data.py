@@ -69,6 +69,7 @@ class DataMapping:
     items: dict[str, "Data"] = field(default_factory=dict)
     used: bool = False
     reported: bool = False
+    unavailable: str = ""
     needs: str = ""
 
 
@@ -196,6 +197,9 @@ def find_unused(data: Data) -> Iterator[MappingDiagnostic]:
         errors = [diagnostic for diagnostic in below if diagnostic.severity == "error"]
         if data.reported or (errors and not data.used):
             yield from errors
+        elif data.unavailable and not data.used and (below or not data.items):
+            message = f"{describe_pointer(data.pointer)} is not available on {data.unavailable}"
+            yield MappingDiagnostic(data.pointer, message, "remove the key")
         elif data.needs and not data.used:
             yield MappingDiagnostic(
                 data.pointer, f"{describe_pointer(data.pointer)} needs {data.needs}", f"add {data.needs}"

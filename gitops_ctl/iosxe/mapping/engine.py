@@ -16,6 +16,7 @@ from gitops_ctl.iosxe.mapping.data import (
     report_unknown_key,
 )
 from gitops_ctl.iosxe.mapping.facts import load_facts
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.render import TableRenderer
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
@@ -38,10 +39,11 @@ class InvalidConfiguration(Refused):
 
 
 def validate_configuration(
-    configuration: JsonObject, *, secret_pointers: Iterable[str] = (), release: str = ""
+    configuration: JsonObject, *, secret_pointers: Iterable[str] = (), release: str = "", platform: str = ""
 ) -> list[MappingDiagnostic]:
     """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked."""
-    return _render(configuration, dict.fromkeys(secret_pointers), SecretMask(_get_process_key()), release)[1]
+    mask = SecretMask(_get_process_key())
+    return _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))[1]
 
 
 def render_configuration(
@@ -51,6 +53,7 @@ def render_configuration(
     secret_pointers: Iterable[str] = (),
     mask: SecretMask | None = None,
     release: str = "",
+    platform: str = "",
 ) -> DesiredConfig:
     """Return the YANG tree that the configuration declares.
 
@@ -58,13 +61,15 @@ def render_configuration(
         secrets: values from Secrets, by pointer.
         secret_pointers: places whose Secrets were not read. Such a tree is for display, not for a device.
         mask: needed if fingerprints are stored; the default is valid in this process only.
-        release: of the device; the newest if empty.
+        release, platform: of the device. If empty, what any of them takes is accepted, in its newest form.
 
     Raises:
         InvalidConfiguration: the configuration has errors.
     """
     values = {**dict.fromkeys(secret_pointers), **(secrets or {})}
-    root, diagnostics = _render(configuration, values, mask or SecretMask(_get_process_key()), release)
+    root, diagnostics = _render(
+        configuration, values, mask or SecretMask(_get_process_key()), Profile(release, platform)
+    )
     if errors := [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]:
         raise InvalidConfiguration(errors)
     return root
@@ -77,12 +82,12 @@ def _get_process_key() -> bytes:
 
 @pause_gc()
 def _render(
-    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, release: str
+    configuration: JsonObject, secrets: Mapping[str, str | None], mask: SecretMask, profile: Profile
 ) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
-    root = DesiredConfig(load_facts(), mask=mask)
+    root = DesiredConfig(load_facts(profile), mask=mask)
     diagnostics: list[MappingDiagnostic] = []
     reader = DataReader(secrets, diagnostics)
-    renderer = TableRenderer(root, release, diagnostics)
+    renderer = TableRenderer(root, profile, diagnostics)
     for key in sorted(configuration, key=str):
         if key not in list_table_keys():
             diagnostics.append(report_unknown_key("", str(key), list_table_keys()))
@@ -91,7 +96,7 @@ def _render(
         if (data := reader.read(configuration[key], table.shape, f"/{key}")) is not None:
             renderer.render(table.variants, data, (), (root,))
             diagnostics.extend(find_unused(data))
-    diagnostics.extend(_finish_tree(root))
+    diagnostics.extend(_finish_tree(root, profile))
     split_vlan_entries(root)
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
         diagnostics.extend(
@@ -105,12 +110,20 @@ def _render(
     return root, list({(item.pointer, item.severity): item for item in reversed(diagnostics)}.values())[::-1]
 
 
-def _finish_tree(node: ConfigNode) -> Iterator[MappingDiagnostic]:
-    """Drop the branches that no row wrote to, and report siblings in different cases of a choice."""
+def _finish_tree(node: ConfigNode, profile: Profile) -> Iterator[MappingDiagnostic]:
+    """Drop the branches that no row wrote to; report nodes that the device lacks, and two cases of one choice."""
     in_choices: dict[tuple[tuple[str, str], ...], ConfigNode] = {}
     for node_id, child in list(node.children.items()):
+        if node_id[0] in node.schema.missing:
+            del node.children[node_id]
+            hint = "remove the key for this device, or use a CLI template"
+            for pointer in _list_sources(child):
+                yield MappingDiagnostic(
+                    pointer, f"{describe_pointer(pointer)} is not in the YANG model of {profile}", hint
+                )
+            continue
         if child.children:
-            yield from _finish_tree(child)
+            yield from _finish_tree(child, profile)
         if not (child.exists or child.absent or child.children):
             del node.children[node_id]
         elif child.exists and child.schema.cases and child.schema.cases not in in_choices:
@@ -118,3 +131,12 @@ def _finish_tree(node: ConfigNode) -> Iterator[MappingDiagnostic]:
                 message = f"{describe_pointer(child.pointer)} cannot be combined with {describe_pointer(other.pointer)}"
                 yield MappingDiagnostic(child.pointer, message, "keep one of the two")
             in_choices[child.schema.cases] = child
+
+
+def _list_sources(node: ConfigNode) -> Iterator[str]:
+    """Yield the pointers of the uppermost keys that create something in a branch."""
+    if node.declared:
+        yield node.pointer
+    else:
+        for child in node.children.values():
+            yield from _list_sources(child)

@@ -24,9 +24,11 @@ class ImportResult:
     unmapped: tuple[str, ...]
 
 
-def import_configuration(observed: ConfigNode, *, release: str = "", keep_secrets: bool = False) -> ImportResult:
+def import_configuration(
+    observed: ConfigNode, *, release: str = "", platform: str = "", keep_secrets: bool = False
+) -> ImportResult:
     """Return data that is valid and would change nothing on the device. What cannot be expressed so is unmapped."""
-    reader = TableReader(release)
+    reader = TableReader()
     configuration: dict[str, Any] = {}
     for key in list_table_keys():
         table = load_table(key)
@@ -35,12 +37,12 @@ def import_configuration(observed: ConfigNode, *, release: str = "", keep_secret
     group_priorities(configuration)
     while True:
         # Warnings count too: a value that has no effect would only seem to be managed.
-        diagnostics = validate_configuration(configuration, release=release)
+        diagnostics = validate_configuration(configuration, release=release, platform=platform)
         wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
             item.pointer for item in diagnostics
         }
         if not wrong:
-            desired = render_configuration(configuration, release=release)
+            desired = render_configuration(configuration, release=release, platform=platform)
             changes = compute_plan(desired, observed, Ownership()).changes
             wrong = {
                 change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)

@@ -5,6 +5,7 @@ from lxml import etree
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.mapping.device_forms import read_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, build_node_id
@@ -43,9 +44,11 @@ def build_native(tree: ConfigNode, *, redact: bool = True) -> etree._Element:
     return native
 
 
-def parse_native(native: etree._Element | None, mask: SecretMask | None = None) -> ConfigNode:
+def parse_native(
+    native: etree._Element | None, mask: SecretMask | None = None, profile: Profile | None = None
+) -> ConfigNode:
     """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
-    root = ConfigNode(load_facts())
+    root = ConfigNode(load_facts(profile))
     if native is not None:
         _parse_children(read_moved_nodes(native), root, mask)
         split_vlan_entries(root)

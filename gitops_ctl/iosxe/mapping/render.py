@@ -7,6 +7,8 @@ from typing import TypeAlias
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS
 from gitops_ctl.iosxe.mapping.data import Data, DataMapping, DataValue, MappingDiagnostic, describe_pointer
 from gitops_ctl.iosxe.mapping.facts import YangNode
+from gitops_ctl.iosxe.mapping.forms import has_path, is_chosen
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, POSITION, Condition, PathStep, PathTemplate, Template, Variable
 from gitops_ctl.iosxe.mapping.table import Group, Row, Shape
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, build_node_id, format_path
@@ -32,7 +34,6 @@ class _Context:
     """The variables of one variant, and the values that it has read so far."""
 
     scopes: tuple[DataMapping, ...]
-    release: str
     own: DataValue | None
     position: int
     read: list[DataValue | DataMapping]
@@ -41,7 +42,7 @@ class _Context:
         if variable == OWN_VALUE:
             return self.own
         if not variable.is_key:
-            return DataValue(str(self.position) if variable == POSITION else self.release, "", Shape())
+            return DataValue(str(self.position), "", Shape())
         data: Data | None = self.scopes[-1 - variable.up]
         for key in variable.keys:
             if not isinstance(data, DataMapping):
@@ -95,9 +96,9 @@ class _Context:
 class TableRenderer:
     """Writes data into one desired tree and collects the diagnostics."""
 
-    def __init__(self, root: DesiredConfig, release: str, diagnostics: list[MappingDiagnostic]) -> None:
+    def __init__(self, root: DesiredConfig, profile: Profile, diagnostics: list[MappingDiagnostic]) -> None:
         self._root = root
-        self._release = release
+        self._profile = profile
         self._diagnostics = diagnostics
 
     def render(
@@ -113,15 +114,17 @@ class TableRenderer:
                 ):
                     continue
                 if isinstance(variant, Row) and isinstance(item, DataValue):
-                    self._apply_row(variant, _Context(scopes, self._release, item, position, [item]), base)
+                    self._apply_row(variant, _Context(scopes, item, position, [item]), base)
                 elif isinstance(variant, Group) and isinstance(item, DataMapping):
-                    context = _Context((*scopes, item), self._release, None, position, [item])
+                    context = _Context((*scopes, item), None, position, [item])
                     self._apply_group(variant, context, base, entries)
 
     def _apply_group(
         self, group: Group, context: _Context, base: Cursor, entries: dict[tuple[Group, ConfigNode], DataMapping]
     ) -> None:
         item = context.scopes[-1]
+        if not is_chosen(group, base):
+            return
         if failed := context.find_failed(group.when):
             value = context.lookup(failed.variable)
             # A switch such as `managed: false` turns the whole mapping off on purpose.
@@ -162,16 +165,18 @@ class TableRenderer:
                 self.render(variants, data, scopes, cursor)
                 continue
             for row in variants:
-                if isinstance(row, Row) and row.default is not None:
+                if isinstance(row, Row) and row.default is not None and has_path(row.path, cursor):
                     value = DataValue(row.default, item.pointer, item.shape.children[key])
-                    self._apply_row(row, _Context(scopes, self._release, value, 1, []), cursor)
+                    self._apply_row(row, _Context(scopes, value, 1, []), cursor)
         for row in group.also:
             value = DataValue("true", item.pointer, Shape())
-            self._apply_row(row, _Context(scopes, self._release, value, context.position, []), cursor)
+            self._apply_row(row, _Context(scopes, value, context.position, []), cursor)
 
     def _apply_row(self, row: Row, context: _Context, base: Cursor) -> None:
         own = context.own
         assert own is not None
+        if not is_chosen(row, base):
+            return
         try:
             if failed := context.find_failed(row.when):
                 is_missing = not failed.negated and context.lookup(failed.variable) is None
@@ -250,15 +255,16 @@ class TableRenderer:
     def _find_child(self, step: PathStep, context: _Context, cursor: Cursor) -> tuple[str, YangNode]:
         name, sources = context.fill(step.name)
         children = cursor[-1].schema.children
-        if name in children and not any(value.secret for value in sources):
-            return name, children[name]
+        # A node of another release is rendered too, so that `_finish_tree` can name every key that needs it.
+        child = children.get(name) or cursor[-1].schema.missing.get(name)
+        if child is not None and step.keys.keys() == set(child.keys) and not any(value.secret for value in sources):
+            return name, child
         for value in sources:
             value.expected = (*value.expected, *_list_matching_values(step.name, children))
-        culprit = context.own or (sources[0] if sources else None)
-        context_name = next((node.schema.name for node in reversed(cursor) if node.keys), "this release")
-        if culprit is not None:
-            is_position = any(part.variable == POSITION for part in step.name.placeholders)
-            culprit.unavailable = f"position {context.position} of the list" if is_position else context_name
+        culprit = context.own or (sources[0] if sources else context.scopes[-1])
+        entry = next((f"{node.schema.name} in " for node in reversed(cursor) if node.keys), "")
+        is_position = any(part.variable == POSITION for part in step.name.placeholders)
+        culprit.unavailable = f"position {context.position} of the list" if is_position else f"{entry}{self._profile}"
         raise _NotApplicable
 
     def _check_value(self, leaf: YangNode, text: str, sources: list[DataValue], *, multiline: bool = False) -> str:

@@ -6,10 +6,10 @@ from typing import Any, TypeAlias
 
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS
 from gitops_ctl.iosxe.mapping.facts import YangNode
+from gitops_ctl.iosxe.mapping.forms import is_chosen
 from gitops_ctl.iosxe.mapping.syntax import (
     OWN_VALUE,
     POSITION,
-    RELEASE,
     Condition,
     PathStep,
     PathTemplate,
@@ -30,8 +30,7 @@ Bindings: TypeAlias = dict[Variable, Any]
 class TableReader:
     """Reads data from one observed tree. A node goes to the first row that matches it."""
 
-    def __init__(self, release: str) -> None:
-        self._release = release
+    def __init__(self) -> None:
         self._claimed: set[ConfigNode] = set()
         self._indexes: dict[tuple[ConfigNode, int], dict[tuple[str, str], list[ConfigNode]]] = {}
 
@@ -39,6 +38,7 @@ class TableReader:
         self, variants: Iterable[Row | Group], shape: Shape, scopes: Scopes, base: Cursor, known: Any = None
     ) -> Any:
         """Return the value of one key, or None. `known` is what placeholders have put there already."""
+        variants = [variant for variant in variants if is_chosen(variant, base)]
         rows = [variant for variant in variants if isinstance(variant, Row)]
         value = self._read_items([row for row in rows if row.each], scopes, base) if known is None else None
         known = known if value is None else value
@@ -174,7 +174,7 @@ class TableReader:
         for key, variants in group.children.items():
             if (value := self.read(variants, shape.children[key], scopes, cursor, item.get(key))) is not None:
                 item[key] = value
-        for row in group.also:
+        for row in (row for row in group.also if is_chosen(row, cursor)):
             for node, match_bindings in self._match_row(row, scopes, cursor, {}):
                 self._claimed.add(node)
                 _store(match_bindings, scopes)
@@ -195,7 +195,7 @@ class TableReader:
     ) -> Bindings | None:
         """Return the bindings with the values that the conditions imply, or None if one cannot hold."""
         for condition in conditions:
-            value = self._release if condition.variable == RELEASE else _lookup(condition.variable, scopes, bindings)
+            value = _lookup(condition.variable, scopes, bindings)
             if value is not None or not assume:
                 if not condition.holds(None if value is None else _format(value)):
                     return None

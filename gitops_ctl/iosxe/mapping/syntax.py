@@ -23,7 +23,7 @@ _ALIASES: Final = {
 _PLACEHOLDER: Final = re.compile(r"\{([^{}]*)\}")
 _STEP: Final = re.compile(r"((?:\{[^{}]*\}|[^/\[{])+)((?:\[(?:\{[^{}]*\}|[^\]{])*\])*)(?:/|$)")
 _KEY: Final = re.compile(r"\[([\w-]+)=((?:\{[^{}]*\}|[^\]{])*)\]")
-_CONDITION: Final = re.compile(r"(!?)(@release|\^*[\w.#]+)(?:(!=|!~|>=|[=~<])(.*))?")
+_CONDITION: Final = re.compile(r"(!?)(\^*[\w.#]+)(?:(!=|!~|[=~])(.*))?")
 
 
 class TableError(ValueError):
@@ -32,14 +32,14 @@ class TableError(ValueError):
 
 @dataclass(frozen=True, slots=True)
 class Variable:
-    """A reference to a value: `.`, `#`, `@release`, or keys below the mapping `up` levels above."""
+    """A reference to a value: `.`, `#`, or keys below the mapping `up` levels above."""
 
     up: int
     keys: tuple[str, ...]
 
     @property
     def is_key(self) -> bool:
-        return self.keys[0] not in {".", "#", "@release"}
+        return self.keys[0] not in {".", "#"}
 
     def __str__(self) -> str:
         return ".".join(self.keys)
@@ -47,7 +47,6 @@ class Variable:
 
 OWN_VALUE: Final = Variable(0, (".",))
 POSITION: Final = Variable(0, ("#",))
-RELEASE: Final = Variable(0, ("@release",))
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -124,19 +123,11 @@ class Condition:
     operands: tuple[str, ...]
 
     def holds(self, value: str | None) -> bool:
-        if self.variable == RELEASE:
-            # An unknown release counts as the newest.
-            is_newer = not value or _parse_release(value) >= _parse_release(self.operands[0])
-            return is_newer == (self.operator == ">=")
         if value is None:
             return self.negated
         if self.operator == "~":
             return (re.search(self.operands[0], value) is not None) != self.negated
         return (not self.operator or value in self.operands) != self.negated
-
-
-def _parse_release(text: str) -> tuple[int, ...]:
-    return tuple(int(number) for number in re.findall(r"\d+", text)[:3])
 
 
 def parse_variable(text: str) -> Variable:

@@ -1,7 +1,7 @@
 """Loads the mapping tables; see docs/reference/mapping-tables.md."""
 
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cache
 from pathlib import Path
 from typing import Any, Final, Literal, TypeAlias
@@ -43,7 +43,10 @@ DataKind: TypeAlias = Literal["value", "values", "mapping", "mappings", "convert
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Row:
-    """Writes one value, or each value of a list if `each` is set, to a YANG node."""
+    """Writes one value, or each value of a list if `each` is set, to a YANG node.
+
+    `forms` has the paths of all variants of a `$first`, of which one applies to a release.
+    """
 
     path: PathTemplate
     when: tuple[Condition, ...]
@@ -54,6 +57,7 @@ class Row:
     write_only: bool
     multiline: bool
     keep: bool
+    forms: tuple[PathTemplate, ...] = ()
 
     @property
     def selects_node(self) -> bool:
@@ -75,6 +79,7 @@ class Group:
     keep: bool
     shared: bool
     prefix: Template | None
+    forms: tuple[PathTemplate, ...] = ()
 
 
 @dataclass(slots=True, eq=False)
@@ -141,7 +146,9 @@ def _parse_variants(source: object, shape: Shape, scopes: tuple[Shape, ...], whe
     options = {"$to": source} if isinstance(source, str) else source
     if not isinstance(options, dict) or not all(isinstance(key, str) for key in options):
         raise TableError(f"{where}: expected a path, a list, or a mapping with string keys (quote on, off, no, null)")
-    if "$to" in options or "$items" in options:
+    if "$first" in options:
+        yield from _parse_forms(options, shape, scopes, where)
+    elif "$to" in options or "$items" in options:
         _check_options(options, _ROW_OPTIONS, where)
         yield _parse_row(options, shape, scopes)
     elif options.keys() <= _DECLARATION_OPTIONS:
@@ -152,6 +159,16 @@ def _parse_variants(source: object, shape: Shape, scopes: tuple[Shape, ...], whe
     else:
         _check_options({key: None for key in options if key.startswith("$")}, _GROUP_OPTIONS, where)
         yield _parse_group(options, shape, (*scopes, shape), where)
+
+
+def _parse_forms(
+    options: Mapping[str, Any], shape: Shape, scopes: tuple[Shape, ...], where: str
+) -> Iterator[Row | Group]:
+    shared = {key: value for key, value in options.items() if key != "$first"}
+    sources = [shared | ({"$to": form} if isinstance(form, str) else form) for form in options["$first"]]
+    variants = list(_parse_variants(sources, shape, scopes, where))
+    forms = tuple(variant.path for variant in variants)
+    return (replace(variant, forms=forms) for variant in variants)
 
 
 def _check_options(options: Mapping[str, object], known: set[str], where: str) -> None:

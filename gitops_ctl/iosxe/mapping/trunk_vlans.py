@@ -15,8 +15,8 @@ _ALL: Final = frozenset(range(1, MAX_VLAN + 1))
 
 
 def is_trunk_vlans(schema: YangNode) -> bool:
-    """Return True for the container that holds the allowed VLANs."""
-    return schema.name == "vlan-v2" and "vlan-choices" in schema.children
+    """Return True for the container that holds the allowed VLANs: `vlan-v2`, and `vlan` before 17.15."""
+    return schema.name in ("vlan-v2", "vlan") and "except" in schema.children
 
 
 def _find(node: ConfigNode | None, *names: str) -> ConfigNode | None:
@@ -25,20 +25,26 @@ def _find(node: ConfigNode | None, *names: str) -> ConfigNode | None:
     return node if node and node.exists else None
 
 
+def _find_choice(node: ConfigNode | None, name: str) -> ConfigNode | None:
+    return _find(node, "vlan-choices", name) or _find(node, name)
+
+
 def _list_added(node: ConfigNode | None) -> list[str]:
+    if leaf := _find(node, "add"):
+        return [leaf.value]
     added = _find(node, "add-vlans")
     return [entry.keys[0] for entry in added.children.values()] if added else []
 
 
 def is_complete_list(desired: ConfigNode) -> bool:
     """Return True if the data gives the whole set, and not only VLANs to add or remove."""
-    return bool(_find(desired, "vlan-choices") or _find(desired, "except"))
+    return any(_find(desired, name) for name in ("vlan-choices", "vlans", "none", "except"))
 
 
 def _compute_allowed(node: ConfigNode | None, base: frozenset[int] = _ALL) -> frozenset[int]:
-    if vlans := _find(node, "vlan-choices", "vlans"):
+    if vlans := _find_choice(node, "vlans"):
         base = frozenset(parse_vlans(vlans.value))
-    elif _find(node, "vlan-choices", "none"):
+    elif _find_choice(node, "none"):
         base = frozenset()
     elif node is not None and is_complete_list(node):
         base = _ALL

@@ -15,7 +15,9 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter, build_reverse_edit
 from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.moved_nodes import move_ownership
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, is_applied, settle_ownership
@@ -74,14 +76,15 @@ class ConfigPlanner:
         self._executor = executor
         self._list_sibling_keys = list_sibling_keys
         self._desired: DesiredConfig
+        self._profile = Profile()
         self.mask_key = mask_key
         self.mask = SecretMask(mask_key)
         self.secrets_version = self.mask.fingerprint(canonical_json(secrets).decode())
         for value in secrets.values():
             self.mask.remember(value)
 
-    async def render(self, release: str) -> etree._Element:
-        """Render the configuration for a software release, and return the filter that reads all that matters.
+    async def render(self, profile: Profile) -> etree._Element:
+        """Render the configuration for a release and platform, and return the filter that reads all that matters.
 
         Raises:
             InvalidSpec: the tables refuse the configuration, or the stored ownership is unreadable.
@@ -89,7 +92,10 @@ class ConfigPlanner:
 
         def render() -> etree._Element:
             inline = self._store.inline
-            self._desired = render_configuration(inline, secrets=self._secrets, mask=self.mask, release=release)
+            self._desired = render_configuration(
+                inline, secrets=self._secrets, mask=self.mask, release=profile.release, platform=profile.platform
+            )
+            self._profile = profile
             subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
             if subtree.find("{*}version") is None:
                 etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, "version").text)
@@ -100,6 +106,11 @@ class ConfigPlanner:
         except Refused as error:
             text = f"{error.subject}: {error.message}; {error.hint}".removeprefix(": ")
             raise InvalidSpec(redact_text(text, known=tuple(self._secrets.values()))) from None
+
+    async def move_ownership(self, old: Profile) -> str:
+        """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
+        stored = decode_ownership(self._store.status.ownership or "")
+        return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._desired)))
 
     async def compare(self, observation: RunningConfig) -> Comparison:
         """Plan from a read of the device."""
@@ -147,7 +158,7 @@ class ConfigPlanner:
             needs_reverse = bool(plan.changes) and not comparison.mode.has_rollback_timer
             change = PreparedChange(
                 edit=build_edit(plan) if plan.changes else None,
-                is_applied=lambda native: is_applied(plan, parse_native(native, self.mask)),
+                is_applied=lambda native: is_applied(plan, parse_native(native, self.mask, self._profile)),
                 reverse_edit=build_reverse_edit(plan) if needs_reverse else None,
                 cli=comparison.cli,
             )
@@ -157,7 +168,9 @@ class ConfigPlanner:
 
     async def settle(self, plan: Plan, native: etree._Element | None) -> str:
         """Return the ownership of a device that has the plan's configuration."""
-        return await self._run(lambda: _encode_within_limit(settle_ownership(plan, parse_native(native, self.mask))))
+        return await self._run(
+            lambda: _encode_within_limit(settle_ownership(plan, parse_native(native, self.mask, self._profile)))
+        )
 
     async def hash_spec(self) -> str:
         """Return the digest of what the spec puts on the device."""
@@ -170,7 +183,7 @@ class ConfigPlanner:
         return all(map(_is_incomparable, self._plan(native, ownership).changes))
 
     def _plan(self, native: etree._Element | None, ownership: Ownership) -> Plan:
-        return compute_plan(self._desired, parse_native(native, self.mask), ownership)
+        return compute_plan(self._desired, parse_native(native, self.mask, self._profile), ownership)
 
     async def _run(self, work: Callable[[], T]) -> T:
         return await asyncio.get_running_loop().run_in_executor(self._executor, work)

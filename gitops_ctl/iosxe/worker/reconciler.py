@@ -18,6 +18,7 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.management import build_management_filter, find_management_path
 from gitops_ctl.iosxe.worker import status as statuses
 from gitops_ctl.iosxe.worker.cli_blocks import list_block_states
@@ -34,6 +35,7 @@ from gitops_ctl.iosxe.worker.decision import (
 )
 from gitops_ctl.iosxe.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess, access_device
+from gitops_ctl.iosxe.worker.device_profile import format_profile, get_profile, observe_device
 from gitops_ctl.iosxe.worker.model import DEVICE_RETRY_S, ConfigBlocked, Readiness, Trigger, WriteRecord, decode_record
 from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.secret_refs import read_secret_values
@@ -45,7 +47,6 @@ from gitops_ctl.kube.resources import IOSXE_CONFIG
 JITTER: Final = 0.1
 """A check comes up to this share of the interval early, so that the checks of a fleet drift apart."""
 _STARTUP_POLL_S: Final = 0.5
-_MAX_RELEASE_LENGTH: Final = 32
 
 
 @dataclass(slots=True)
@@ -170,7 +171,7 @@ class _Reconcile:
             # The record is enough to end the write safely; the desired state only saves a needless rollback.
             with suppress(ConfigBlocked, InvalidSpec):
                 candidate = await self._create_planner()
-                await candidate.render(self._store.status.device_release or "")
+                await candidate.render(get_profile(self._store.status))
                 planner = candidate
         async with access_device(self._deps, self._device_key) as device:
             secrets = planner.mask.values if planner else ()
@@ -179,7 +180,7 @@ class _Reconcile:
 
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store = self._store
-        subtree, release, comparison = await self._observe(device, planner)
+        subtree, profile, comparison = await self._observe(device, planner)
         management = None
         if comparison.lacks_rollback and store.spec.drift_policy == "revert":
             native = (await device.read(build_management_filter())).native
@@ -198,7 +199,7 @@ class _Reconcile:
             )
         )
         record = await self._build_record(planner, plan, decision.trigger, subtree)
-        await self._record_check(planner, comparison, (plan, decision, record), release)
+        await self._record_check(planner, comparison, (plan, decision, record), profile)
         if decision.action is ConfigAction.WRITE:
             # Drift is announced before it is gone.
             await self._deps.events.flush()
@@ -210,26 +211,19 @@ class _Reconcile:
             self._schedule.failures = 0
         return self._draw_interval()
 
-    async def _observe(self, device: DeviceAccess, planner: ConfigPlanner) -> tuple[etree._Element, str, Comparison]:
-        """Read the device once; a second time only if it runs another release than the one that was rendered for."""
-        known = self._store.status.device_release or ""
-        subtree = await planner.render(known)
-        observation = await device.read(subtree)
-        version = None if observation.native is None else observation.native.findtext("{*}version")
-        release = (version or known).strip()[:_MAX_RELEASE_LENGTH]
-        if release != known:
-            first, subtree = subtree, await planner.render(release)
-            if etree.tostring(first) != etree.tostring(subtree):
-                observation = await device.read(subtree)
+    async def _observe(
+        self, device: DeviceAccess, planner: ConfigPlanner
+    ) -> tuple[etree._Element, Profile, Comparison]:
+        subtree, profile, observation = await observe_device(self._store, device, planner)
         self._worker.count_result("config", True)
-        return subtree, release, await planner.compare(observation)
+        return subtree, profile, await planner.compare(observation)
 
     async def _record_check(
         self,
         planner: ConfigPlanner,
         comparison: Comparison,
         decided: tuple[PublishedPlan, ConfigDecision, WriteRecord],
-        release: str,
+        profile: Profile,
     ) -> None:
         store, now = self._store, self._worker.clock.wall()
         plan, decision, record = decided
@@ -237,7 +231,7 @@ class _Reconcile:
         observed = {
             "plan": plan,
             "last_device_check": to_rfc3339(now),
-            "device_release": release or None,
+            **format_profile(profile),
             "transaction_mode": comparison.mode.value,
             "retained": tuple(truncate(path, limit=statuses.MAX_PATH_LENGTH) for path in retained),
             "cli": list_block_states(store.spec.cli, store.status.cli),

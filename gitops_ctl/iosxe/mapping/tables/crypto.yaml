@@ -7,7 +7,8 @@ ipsec_profiles:
   set_ikev2_profile: set/ikev2-profile
   set_isakmp_profile: set/isakmp-profile
   set_pfs_group: set/pfs/group
-  set_security_association_lifetime_seconds: set/security-association/lifetime/seconds-case
+  set_security_association_lifetime_seconds:
+    $first: [set/security-association/lifetime/seconds-case, set/security-association/lifetime/seconds]
   set_security_association_lifetime_seconds_legacy: set/security-association/lifetime/seconds
 ipsec_transform_sets:
   $list: ipsec/transform-set[tag={name}]

@@ -8,7 +8,7 @@ binding_reachable_lifetime: binding/reachable-lifetime/seconds
 policies:
   $list: policy[word={name}]
   trusted_port: trusted-port
-  device_role: device-role-config
+  device_role: {$first: [device-role-config, {$to: "device-role/{.:node|switch|router}", $value: true}]}
   device_role_node_legacy: device-role/node
   device_role_switch_legacy: device-role/switch
   device_role_router_legacy: device-role/router

@@ -10,4 +10,7 @@ snooping_information_option: snooping-conf/snooping/information/option
 snooping_information_option_allow_untrusted: snooping-conf/snooping/information/options/option/allow-untrusted
 snooping_information_option_format_remote_id_hostname: snooping-conf/snooping/information/options/option/format/remote-id/hostname
 snooping_information_option_format_remote_id_string: snooping-conf/snooping/information/options/option/format/remote-id/string
-snooping_vlans: {$items: "snooping-conf/snooping/vlan-v2[id={.}]", $convert: vlan_ids}
+snooping_vlans:
+  $first:
+    - {$items: "snooping-conf/snooping/vlan-v2[id={.}]", $convert: vlan_ids}
+    - {$to: "snooping-conf/snooping/vlan-list[id={.}]", $convert: vlan_set}

@@ -27,5 +27,5 @@ options:
   $list: option/option-range[option-range={option_code}]
   ascii: ascii-new
   hex: hex-new/hex-line
-  ip: {$items: ip-ordered}
+  ip: {$first: [{$items: ip-ordered}, {$items: ip-new}]}
   ip_legacy: {$items: ip-new}

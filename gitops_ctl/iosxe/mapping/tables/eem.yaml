@@ -29,9 +29,9 @@ applets:
       $at: syslog-choice
       pattern: pattern
       occurs: occurs
-      period: period-set
-      maxrun: maxrun-set
-      ratelimit: ratelimit-set
+      period: {$first: [period-set, period]}
+      maxrun: {$first: [maxrun-set, maxrun]}
+      ratelimit: {$first: [ratelimit-set, ratelimit]}
     timer_cron:
       $at: timer-choice/cron
       cron_entry: cron-entry
@@ -40,12 +40,14 @@ applets:
       ratelimit: ratelimit-set
     timer_watchdog:
       $at: timer-choice/watchdog
-      time: time-set
+      time: {$first: [time-set, time]}
       name: name
       maxrun: maxrun-set
       ratelimit: ratelimit-set
   actions:
-    $list: action-config/action[name={sequence}]
+    $first:
+      - $list: action-config/action[name={sequence}]
+      - $list: action[name={sequence}]
     cli_command: cli-choice/command
     wait: wait
     # Upstream takes any value here; true and an empty mapping both write the statement.

@@ -153,18 +153,20 @@ $blocks:
     trunk_native_vlan_id: trunk/native/vlan/vlan-id
     trunk_native_vlan_tag: trunk/native/vlan/tag
     trunk_allowed_vlans:
-      $at: trunk/allowed/vlan-v2
-      vlans: {$to: vlan-choices/vlans, $convert: trunk_vlans}
-      all: {$to: vlan-choices/all, $when: .!=false}  # false names no set, and must not replace a list
-      none: vlan-choices/none
-      add: {$to: "add-vlans/add[vlans={.}]", $convert: vlan_set}
-      except: {$to: except, $convert: vlan_set}
-      remove: {$to: remove, $convert: vlan_set}
+      $at: trunk/allowed
+      vlans: {$first: [vlan-v2/vlan-choices/vlans, vlan/vlans], $convert: trunk_vlans}
+      all:
+        $first: [vlan-v2/vlan-choices/all, {$to: vlan/vlans, $value: 1-4094}]
+        $when: .!=false  # false names no set, and must not replace a list
+      none: {$first: [vlan-v2/vlan-choices/none, vlan/none]}
+      add: {$first: ["vlan-v2/add-vlans/add[vlans={.}]", vlan/add], $convert: vlan_set}
+      except: {$first: [vlan-v2/except, vlan/except], $convert: vlan_set}
+      remove: {$first: [vlan-v2/remove, vlan/remove], $convert: vlan_set}
     trunk_allowed_vlans_legacy:
       - {$to: trunk/allowed/vlan/vlans, $convert: vlan_set}
       - {$to: trunk/allowed/vlan/none, $convert: no_vlans}
     $also:
-      $to: trunk/allowed/vlan-v2/vlan-choices/all
+      $first: [trunk/allowed/vlan-v2/vlan-choices/all, {$to: trunk/allowed/vlan/vlans, $value: 1-4094}]
       $when: mode=trunk|private-vlan-trunk && !trunk_allowed_vlans && !trunk_allowed_vlans_legacy
 
   # Ethernet ports, port channels and their subinterfaces.
@@ -268,7 +270,10 @@ ethernets:
 port_channels:
   $list: Port-channel[name={id}]
   <<: *switched
-  evpn_ethernet_segments: {$list: "evpn/ethernet-segment-num/ethernet-segment[es-value={es_value}]"}
+  evpn_ethernet_segments:
+    $first:
+      - $list: evpn/ethernet-segment-num/ethernet-segment[es-value={es_value}]
+      - $list: evpn/ethernet-segment[es-value={es_value}]
   evpn_ethernet_segments_legacy: {$list: "evpn/ethernet-segment[es-value={es_value}]"}
   subinterfaces:
     $list: ../Port-channel-subinterface/Port-channel[name={id}]

@@ -14,8 +14,8 @@ $blocks:
 
 $at: logging
 monitor_severity: monitor-config/common-config/monitor/severity
-buffered_size: buffered-config/common-config/buffered/size-value
-buffered_severity: buffered-config/common-config/buffered/severity-level
+buffered_size: {$first: [buffered-config/common-config/buffered/size-value, buffered/size-value]}
+buffered_severity: {$first: [buffered-config/common-config/buffered/severity-level, buffered/severity-level]}
 buffered_size_legacy: buffered/size-value
 buffered_severity_legacy: buffered/severity-level
 console: {$to: console-config/console, $when: "!console_severity"}  # a severity turns the console on by itself

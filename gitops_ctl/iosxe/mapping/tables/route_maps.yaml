@@ -2,7 +2,7 @@ $list: route-map[name={name}]
 entries:
   $list: route-map-without-order-seq[seq_no={seq}]
   operation: operation
-  description: descriptions[description-leaf={.}]
+  description: {$first: ["descriptions[description-leaf={.}]", description]}
   continue: continue
   continue_sequence_number: continue/sequence-number
   match:

@@ -102,14 +102,14 @@ ip_domain_lookup_vrfs:
 ip_domain_list_names: {$items: ip/domain/list/domain-name}
 ip_domain_list_vrf_domain: ip/domain/list/vrf/domain-name
 ip_domain_list_vrf: ip/domain/list/vrf/vrf-name
-ip_name_servers: {$items: ip/name-server/no-vrf-ordered}
+ip_name_servers: {$first: [{$items: ip/name-server/no-vrf-ordered}, {$items: ip/name-server/no-vrf}]}
 ip_name_servers_vrf:
   $list: ip/name-server/vrf[word={vrf}]
-  servers: {$items: server-ip-list-ordered}
+  servers: {$first: [{$items: server-ip-list-ordered}, {$items: server-ip-list}]}
 ip_hosts:
   - $when: "!vrf"
     $list: ip/host/host-list[name={name}]
-    ips: {$items: ip-list-ordered}
+    ips: {$first: [{$items: ip-list-ordered}, {$items: ip-list}]}
   - $when: vrf
     $list: ip/host/vrf[vrf-name={vrf}]/host-name[host-name={name}]
     ips: {$items: ip-list}
@@ -142,9 +142,11 @@ table_maps:
     $list: map-list[from={from}]
     to: to
 track_objects:
-  $list: track/tracked-object-v2[object-number={number}]
+  $first:
+    - $list: track/tracked-object-v2[object-number={number}]
+    - $list: track/tracked-object[object-number={number}]
   ip_sla_number: ip/sla/number
-  ip_sla_reachability: ip/sla/reachability
+  ip_sla_reachability: {$first: [ip/sla/reachability-sla, ip/sla/reachability]}
 ip_sla:
   $at: ip/sla
   entries:
@@ -177,7 +179,7 @@ access_session_mac_move_deny: access-session/mac-move/deny
 authentication_mac_move_permit: authentication/mac-move/permit
 authentication_mac_move_deny_uncontrolled: authentication/mac-move/deny-uncontrolled
 cisp_enable: cisp/enable
-device_classifier: device/classifier-enable/classifier
+device_classifier: {$first: [device/classifier-enable/classifier, device/classifier]}
 epm_logging: epm/logging
 subscriber_templating: subscriber/templating
 

@@ -11,9 +11,18 @@ vlans:
   private_vlan_association: {$to: private-vlan/association, $convert: vlan_text}
   vni: ../configuration-entry[vlan-id={id}]/member/vni
   access_vfi: ../configuration-entry[vlan-id={id}]/member/access-vfi
-  evpn_instance: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/evi
-  evpn_instance_vni: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/vni
-  evpn_instance_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/protected
+  evpn_instance:
+    $first:
+      - ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/evi
+      - ../configuration-entry[vlan-id={id}]/member/evpn-instance/evpn-instance
+  evpn_instance_vni:
+    $first:
+      - ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/vni
+      - ../configuration-entry[vlan-id={id}]/member/evpn-instance/vni
+  evpn_instance_protected:
+    $first:
+      - ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/manual-evi-config/protected
+      - ../configuration-entry[vlan-id={id}]/member/evpn-instance/protected
   evpn_instance_profile: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/profile
   evpn_instance_profile_protected: ../configuration-entry[vlan-id={id}]/member/evi-member/evpn-instance/auto-evi-config/protected
 access_maps:

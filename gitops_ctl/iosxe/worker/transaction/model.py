@@ -137,6 +137,8 @@ class RunningConfig:
     mode: TransactionMode
     native: etree._Element | None = field(repr=False)
     """None if the filter selects nothing. The text is verbatim and may hold secrets."""
+    platform: str = ""
+    """As the hello shows it; empty if unknown."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,6 +13,7 @@ from lxml import etree
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.device.netconf.client import NetconfClient, NetconfRefused, SshEndpoint
 from gitops_ctl.device.netconf.editor import NetconfEditor
+from gitops_ctl.iosxe.mapping.profile import find_platform
 from gitops_ctl.iosxe.worker.transaction.context import TransactionContext, select_mode
 from gitops_ctl.iosxe.worker.transaction.model import (
     AppliedCheck,
@@ -52,7 +53,8 @@ _MISSING_TIMER: Final = {
 async def read_running(client: NetconfClient, endpoint: SshEndpoint, subtree: etree._Element) -> RunningConfig:
     """Read the filtered running configuration in one request, without a lock. Raises GitopsError."""
     async with client.session(endpoint) as session:
-        return RunningConfig(select_mode(session.capabilities), await NetconfEditor(session).read("running", subtree))
+        native = await NetconfEditor(session).read("running", subtree)
+        return RunningConfig(select_mode(session.capabilities), native, find_platform(session.capabilities))
 
 
 async def run_transaction(context: TransactionContext, prepare: Prepare) -> TransactionOutcome:
