@@ -151,6 +151,7 @@ QUEUE_VERBS: Final = AnnotationVerbs(_annotation_pointers("gitops-ctl.dev/allow-
 
 _IDENTITY: Final = ("/spec/physicalIdentity", "/spec/nodeName", "/spec/driver")
 _UNCONFIRMED: Final = "/spec/allowUnconfirmedWrites"
+_SHA1: Final = "/spec/allowSshSha1"
 _APP_HOSTING: Final = "/spec/appHosting"
 _LEGACY_TOPOLOGY: Final = ("/spec/labels", "/spec/region", "/spec/zone")
 _ADOPTION: Final = _annotation_pointers(
@@ -165,7 +166,8 @@ def find_device_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFie
     """Return the verbs for a CiscoDevice change.
 
     Identity, protected labels, adoption and any new device require `topology`. Opting in to writes that the device
-    cannot roll back requires `unconfirmed`, and setting or changing app hosting requires `apps`; opting out is `edit`.
+    cannot roll back requires `unconfirmed`, allowing SHA-1 in SSH requires `endpoint`, and setting or changing app
+    hosting requires `apps`; opting out is `edit`.
     """
     if new is None:
         return {}
@@ -177,6 +179,8 @@ def find_device_verbs(old: JsonObject | None, new: JsonObject | None) -> VerbFie
     verbs = {"topology": tuple(pointers)} if pointers else {}
     if get_value(new, _UNCONFIRMED) is True and get_value(old, _UNCONFIRMED) is not True:
         verbs["unconfirmed"] = (_UNCONFIRMED,)
+    if get_value(new, _SHA1) is True and get_value(old, _SHA1) is not True:
+        verbs["endpoint"] = (_SHA1,)
     hosting = get_value(new, _APP_HOSTING)
     if isinstance(hosting, Mapping) and not is_same_json(get_value(old, _APP_HOSTING), hosting):
         verbs["apps"] = (_APP_HOSTING,)
