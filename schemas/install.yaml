@@ -11530,6 +11530,62 @@ spec:
                   allowUnconfirmedWrites:
                     description: The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster.
                     type: boolean
+                  needsSlot:
+                    type: boolean
+                    description: The device is not counted in the budgets, so the worker asks for a slot before it changes
+                      the device.
+                  halt:
+                    description: The failure that halts this object, or that halted it before its last change.
+                    properties:
+                      digest:
+                        description: Identifies this failure. The consent to go on refers to it.
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                      commit:
+                        description: Commit whose change failed.
+                        maxLength: 40
+                        minLength: 40
+                        pattern: ^[0-9a-f]{40}$
+                        type: string
+                      config:
+                        description: Namespace and name of the IOSXEConfig on which it failed. The object may no longer exist.
+                        maxLength: 317
+                        type: string
+                      result:
+                        description: Result of the write.
+                        enum:
+                        - Applied
+                        - Unchanged
+                        - Blocked
+                        - Failed
+                        - RolledBack
+                        type: string
+                      reason:
+                        description: CamelCase reason for the result.
+                        maxLength: 128
+                        type: string
+                      at:
+                        description: Time of the result.
+                        format: date-time
+                        maxLength: 35
+                        pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                        type: string
+                      content:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: Digest of the configuration, CLI blocks and Secret references that failed, if they are
+                          known.
+                    required:
+                    - digest
+                    - commit
+                    - config
+                    - result
+                    - at
+                    type: object
                 required:
                 - generation
                 - state

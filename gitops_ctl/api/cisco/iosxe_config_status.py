@@ -33,6 +33,11 @@ MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
 MAX_ATTEMPT_LENGTH: Final = 512 * 1024
 
+REASON_SLOT_PENDING: Final = "SlotPending"
+"""Reason of the condition Ready with which the worker asks the manager for a slot in the budgets."""
+REASON_PROGRESSING: Final = "Progressing"
+"""Reason of the condition Ready from the decision to write until the write is recorded."""
+
 Phase = Literal[
     "Pending",
     "Validating",
@@ -102,6 +107,25 @@ class GrantedConsent(Model):
     """Person who signed the consent."""
 
 
+class Halt(Model):
+    """A failed write that stops the other devices of its commit."""
+
+    digest: Digest
+    """Identifies this failure. The consent to go on refers to it."""
+    commit: CommitId
+    """Commit whose change failed."""
+    config: Annotated[str, Field(max_length=317)]
+    """Namespace and name of the IOSXEConfig on which it failed. The object may no longer exist."""
+    result: OutcomeResult
+    """Result of the write."""
+    reason: Reason = ""
+    """CamelCase reason for the result."""
+    at: Timestamp
+    """Time of the result."""
+    content: Digest | None = None
+    """Digest of the configuration, CLI blocks and Secret references that failed, if they are known."""
+
+
 class Grant(Model):
     """The manager's decision on whether the worker may write one generation to the device."""
 
@@ -128,6 +152,10 @@ class Grant(Model):
     """Secrets that the spec in Git references; the worker is given access to these."""
     allow_unconfirmed_writes: bool = False
     """The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster."""
+    needs_slot: bool | None = None
+    """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
+    halt: Halt | None = None
+    """The failure that halts this object, or that halted it before its last change."""
 
     def permits_write(self, generation: int) -> bool:
         """Return True if the worker may write `generation` to the device."""

@@ -6,7 +6,14 @@ from enum import Enum, auto
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
-from gitops_ctl.api.cisco.iosxe_config_status import Grant, IOSXEConfigStatus, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_PROGRESSING,
+    REASON_SLOT_PENDING,
+    Grant,
+    IOSXEConfigStatus,
+    Outcome,
+    PublishedPlan,
+)
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.iosxe.worker.model import Readiness, Trigger
 from gitops_ctl.iosxe.worker.transaction.model import TransactionMode, TransactionReason
@@ -45,6 +52,13 @@ class DecisionInputs:
     is_read_only: bool
     now: datetime
 
+    @property
+    def is_due(self) -> bool:
+        """True if a write was requested, now or before the wait for a slot began."""
+        asked = ("Ready", REASON_SLOT_PENDING, self.plan.generation)
+        conditions = ((item.type, item.reason, item.observed_generation) for item in self.status.conditions)
+        return self.is_requested or asked in conditions
+
 
 @dataclass(frozen=True, slots=True)
 class ConfigDecision:
@@ -64,13 +78,13 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
             message += ". Writing it has no automatic rollback and needs spec.allowUnconfirmedWrites on the CiscoDevice"
         drifted = Readiness("Drifted", "DriftDetected", message, "Ready")
         return ConfigDecision(ConfigAction.NONE, drifted if plan.counts.total else IN_SYNC, "Drift")
-    if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_requested:
+    if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_due:
         return ConfigDecision(ConfigAction.NONE, describe_failure(failure))
     if plan.counts.total == 0:
         return _decide_in_sync(inputs)
     trigger = _find_trigger(inputs)
     decision = _find_obstacle(inputs, trigger) or ConfigDecision(
-        ConfigAction.WRITE, Readiness("Planning", "Progressing", _count_changes(plan))
+        ConfigAction.WRITE, Readiness("Planning", REASON_PROGRESSING, _count_changes(plan))
     )
     if trigger == "Drift":
         decision = replace(decision, readiness=replace(decision.readiness, phase="Drifted"))
@@ -107,11 +121,15 @@ def describe_grant(grant: Grant | None, generation: int) -> Readiness:
 
 
 def permits_plan(grant: Grant | None, plan: PublishedPlan, mode: TransactionMode) -> bool:
-    """Return True if the grant covers exactly this plan: its generation, its consents and the opt-in."""
-    if grant is None or not grant.permits_write(plan.generation):
+    """Return True if the grant covers exactly this plan: its generation, a slot, its consents and the opt-in."""
+    if grant is None or not grant.permits_write(plan.generation) or (grant.needs_slot and plan.counts.total):
         return False
     if _lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes:
         return False
+    return _has_consents(grant, plan)
+
+
+def _has_consents(grant: Grant, plan: PublishedPlan) -> bool:
     return all(grant.has_consent(consent, plan.digest) for consent in plan.consents_needed)
 
 
@@ -137,17 +155,25 @@ def _find_trigger(inputs: DecisionInputs) -> Trigger:
 
 def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision | None:
     """Return what keeps a plan with changes from being written, or None."""
-    plan, grant, drift = inputs.plan, inputs.status.grant, inputs.status.drift
+    plan, grant = inputs.plan, inputs.status.grant
     if (blocked := _find_blocker(inputs)) is not None:
         return ConfigDecision(ConfigAction.BLOCK, blocked)
     if grant is None or not grant.permits_write(plan.generation):
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(grant, plan.generation))
-    if not permits_plan(grant, plan, inputs.mode):
+    if not _has_consents(grant, plan):
         message = f"plan {plan.digest} needs a signed consent ({', '.join(plan.consents_needed)})"
         return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", "ConsentRequired", message))
-    if trigger != "Drift" or inputs.is_requested or drift is None or drift.next_repair_at is None:
-        return None
-    if inputs.now >= from_rfc3339(drift.next_repair_at):
+    if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
+        return backoff
+    if grant.needs_slot:
+        message = f"{_count_changes(plan)}; waiting for the manager to give it a slot in the fleet's budgets"
+        return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", REASON_SLOT_PENDING, message))
+    return None
+
+
+def _find_backoff(inputs: DecisionInputs) -> ConfigDecision | None:
+    drift = inputs.status.drift
+    if drift is None or drift.next_repair_at is None or inputs.now >= from_rfc3339(drift.next_repair_at):
         return None
     message = (
         f"drift was repaired {drift.repairs} times in a row, so something else keeps changing the device; "

@@ -11,7 +11,9 @@ from gitops_ctl.kube.runtime.events import EventKind
 
 _SUCCESS_REASONS: Final = {"Change": "Applied", "Drift": "DriftRepaired", "SecretRotation": "SecretRotated"}
 # Access to a new Secret always lags a moment behind the spec that names it.
-_PROGRESS_REASONS: Final = frozenset({"Progressing", "Saving", "Verifying", "GrantPending", "SecretForbidden"})
+_PROGRESS_REASONS: Final = frozenset(
+    {"Progressing", "Saving", "Verifying", "GrantPending", "SlotPending", "SecretForbidden"}
+)
 
 
 @dataclass(frozen=True, slots=True)

@@ -78,6 +78,11 @@ def a_full_config() -> dict[str, Any]:
             "consents": [{"type": "MassRemoval", "digest": DIGEST, "signer": "change-approver"}],
             "secrets": ["enable"],
             "allowUnconfirmedWrites": True,
+            "needsSlot": True,
+            "halt": {
+                **{"digest": DIGEST, "commit": COMMIT, "config": "campus/access-2", "content": DIGEST},
+                **{"result": "RolledBack", "reason": "NotConfirmed", "at": MOMENT},
+            },
         },
         "outcome": {**an_outcome("Applied"), **verdict, "pointer": "/vlan", "secretsVersion": "1"},
         "ownership": "opaque",

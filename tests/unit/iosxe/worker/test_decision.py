@@ -15,6 +15,7 @@ from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 NO_TIMER = TransactionMode.WRITABLE_RUNNING
 OPT_IN = {"allowUnconfirmedWrites": True}
+NO_SLOT = {"needsSlot": True}
 APPLIED = {"result": "Applied", "secretsVersion": "v1"}
 BACKOFF = {"repairs": 3, "nextRepairAt": "2026-01-01T01:00:00Z"}
 
@@ -84,6 +85,10 @@ def consent_to(digest):
         ({"outcome": APPLIED, "drift": BACKOFF, "is_requested": True}, "WRITE Progressing Drift"),
         ({"outcome": APPLIED, "drift": BACKOFF, "secrets_version": "v2"}, "WRITE Progressing SecretRotation"),
         ({"outcome": {**APPLIED, "generation": 1}, "drift": BACKOFF}, "WRITE Progressing Change"),
+        ({"grant": NO_SLOT, "outcome": APPLIED}, "AWAIT_GRANT SlotPending Drift"),
+        ({"grant": NO_SLOT, "outcome": APPLIED, "drift": BACKOFF}, "NONE RepairBackoff Drift"),
+        ({"grant": NO_SLOT, "outcome": APPLIED, "consents": ["MassRemoval"]}, "AWAIT_GRANT ConsentRequired Drift"),
+        ({"grant": NO_SLOT, "counts": {}}, "ADOPT InSync Change"),
     ],
 )
 def test_decision(given, expected):
