@@ -1,7 +1,7 @@
 # `make` lists the targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-tools check sim faults bench soak peers conformance docs dist
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-all test-slow test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -19,14 +19,15 @@ help:
 	@echo 'make demo-topology racks come into an inventory in Git, with a real Kueue and Node Feature Discovery'
 	@echo 'make demo-rollout  twelve switches are upgraded, approved by a pull request on a real Gitea; then one fails'
 	@echo 'make demo-controllers  sites and IP pools go from a drift report to a simulated Catalyst Center'
-	@echo 'make test          all tests at everyday size; downloads or builds the real components once'
+	@echo 'make test          the quick tests of every package, and the main job on a real API server; compiles nothing'
+	@echo 'make test-all      also the slow tests (make test-slow): browser, Kueue, Gitea; netconfd with YANG=DIR NAC=DIR'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
 	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
 	@echo 'make faults        tests of docs/what-can-go-wrong.md and of the guarantees; lists the ids without one'
 	@echo 'make bench         side-by-side measurements, as a table and as JSON'
 	@echo 'make soak          the tests at full size'
 	@echo 'make peers         builds the real components and runs the tests against them'
-	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR [YANG_OPER=DIR]'
+	@echo 'make conformance   the IOS-XE mapping against netconfd and libyang: make conformance YANG=DIR NAC=DIR [YANG_OPER=DIR] [RELEASES=DIR]'
 	@echo '                   the controller adapters on the upstream example projects: make conformance CONTROLLERS=DIR'
 	@echo 'make docs          builds the documentation'
 	@echo 'make dist          builds the wheel, sdist, chart and SBOM into dist/'
@@ -58,8 +59,21 @@ demo-rollout: .venv/.runtime
 demo-controllers: .venv/.runtime
 	@$(BIN)/gitops-ctl demo controllers
 
-test: test-tools .venv/.synced
-	@$(BIN)/python -m tools.peers --beside $(PYTEST) $(SPREAD) -m 'not soak'
+# tests/support/runner/tiers.py says which test is in which tier.
+test: .venv/.synced
+	@$(BIN)/python -m tools.peers --quick --beside $(PYTEST) $(SPREAD) -m 'not soak' --tier quick
+
+test-slow: test-tools .venv/.synced
+	@$(BIN)/python -m tools.peers --beside $(PYTEST) $(SPREAD) -m 'not soak' --tier slow
+
+# The conformance tests use one core, so they run while the slow tests' components are still being compiled.
+test-all: test-tools .venv/.synced
+ifneq ($(YANG)$(NAC)$(CONTROLLERS),)
+	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test conformance test-slow
+else
+	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test test-slow
+	@echo 'not run: the tests against netconfd and libyang. They need YANG=DIR NAC=DIR; see docs/howto/conformance.md'
+endif
 
 check: .venv/.synced
 	@$(BIN)/ruff format --check --quiet . || { echo 'format: run .venv/bin/ruff format .'; exit 1; }
@@ -100,6 +114,7 @@ ifneq ($(YANG)$(NAC)$(if $(CONTROLLERS),,required),)
 	@test -f '$(YANG)/load-order.txt' || { echo 'make conformance: set YANG to the directory with load-order.txt and 17.15.1/ (YANG=$(YANG))' >&2; exit 2; }
 	@test -d '$(NAC)' || { echo 'make conformance: set NAC to a directory of Network as Code projects for IOS-XE (NAC=$(NAC))' >&2; exit 2; }
 	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(if $(YANG_OPER),GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))') \
+		$(if $(RELEASES),GITOPS_CTL_YANG_RELEASES='$(abspath $(RELEASES))') \
 		$(PYTEST) tests/conformance --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py)
 endif
 

@@ -25,6 +25,14 @@ from tests.support.runner.scheduling import (
     pytest_sessionstart,
     pytest_xdist_make_scheduler,
 )
+from tests.support.runner.tiers import (
+    pytest_addoption,
+    pytest_ignore_collect,
+    pytest_prepare_path,
+    pytest_report_slow_tests,
+    pytest_select_tier,
+    pytest_testnodedown,
+)
 from tests.support.scheduling.control_planes import peer_plane
 from tests.support.scheduling.kueue import kueue, kueue_manager
 from tests.support.scheduling.nfd import nfd
@@ -43,16 +51,22 @@ __all__ = [
     "newest_control_plane",
     "nfd",
     "peer_plane",
+    "pytest_addoption",
     "pytest_collection",
     "pytest_collection_modifyitems",
     "pytest_configure",
     "pytest_configure_node",
     "pytest_constants_are_read_once",
+    "pytest_ignore_collect",
     "pytest_make_collect_report",
+    "pytest_prepare_path",
+    "pytest_report_slow_tests",
     "pytest_runtest_protocol",
+    "pytest_select_tier",
     "pytest_sessionfinish",
     "pytest_sessionstart",
     "pytest_terminal_summary",
+    "pytest_testnodedown",
     "pytest_xdist_make_scheduler",
 ]
 

@@ -2,7 +2,7 @@
 # Makes .venv from the lock file.  Says what is missing on this machine, with the command that installs it, before anything is done.
 #   setup.sh               all dependency groups
 #   setup.sh runtime       only what the product and its demos need
-#   setup.sh test-tools    installs nothing; also checks for the programs that only tests need
+#   setup.sh test-tools    installs nothing; also checks for the programs that `make test-all` cannot fetch
 set -eu
 cd "$(dirname "$0")/.."
 MODE=${1:-dev}
@@ -38,8 +38,7 @@ need() { # need PROGRAM APT DNF APK BREW
 need "$PYTHON" python3-venv python3 python3 python3
 need git git git git git
 if [ "$MODE" = test-tools ]; then
-    need gpg gnupg gnupg2 gnupg gnupg
-    need ssh-keygen openssh-client openssh-clients openssh-keygen openssh
+    need ssh openssh-client openssh-clients openssh-client openssh
     need sshd openssh-server openssh-server openssh-server openssh
     need gcc "gcc libc6-dev" "gcc glibc-devel" build-base gcc
     need promtool prometheus golang-github-prometheus prometheus prometheus

@@ -14,7 +14,7 @@ from gitops_ctl.local.git.server import find_git
 from tests.support.cni.demo import assert_printed
 from tests.support.runner.processes import processes_of, until
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
 
 CAMPUS_STORY = (
     "control plane: Kubernetes v",
@@ -45,7 +45,10 @@ LAB_STORY = (
 """The expected output lines, in order."""
 
 
-@pytest.mark.parametrize(("arguments", "scenario"), [((), CAMPUS_STORY), (("lab",), LAB_STORY)], ids=["campus", "lab"])
+@pytest.mark.parametrize(
+    ("arguments", "scenario"),
+    [pytest.param((), CAMPUS_STORY, marks=pytest.mark.quick, id="campus"), pytest.param(("lab",), LAB_STORY, id="lab")],
+)
 def test_the_demo_needs_only_git_reports_its_scenario_and_leaves_nothing_behind(
     tmp_path: Path, arguments: tuple[str, ...], scenario: tuple[str, ...]
 ) -> None:

@@ -2,6 +2,8 @@
 
 `python -m tools.peers --beside COMMAND ...` runs the command at once and builds beside it, quietly: whoever needs a component waits for
 it and shows what is being built.  The exit code is the command's; an interrupt ends the command too (130).
+
+`--quick`, as the first argument, fetches only what `make test` needs, and compiles nothing.
 """
 
 import asyncio
@@ -31,13 +33,19 @@ from tools.peers.sops import SOPS
 _COMPILED = ((GITEA,), (KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLANE)
 
 
+async def fetch_quick(progress: Progress) -> int:
+    """Download the programs of the quick tests, and return their number."""
+    await find_binaries(progress=progress)
+    packages = (*HELM_PACKAGES.values(), KUSTOMIZE_PACKAGE, SOPS)
+    for package in packages:
+        await install_package(package, progress=progress)
+    return len(PROGRAMS) + len(packages)
+
+
 async def build_all(progress: Progress) -> int:
     """Have every component; returns how many programs and published files there are."""
-    await find_binaries(progress=progress)
+    programs = await fetch_quick(progress) + 1
     await find_gitea(progress=progress)
-    for package in (*HELM_PACKAGES.values(), KUSTOMIZE_PACKAGE, SOPS):
-        await install_package(package, progress=progress)
-    programs = len(PROGRAMS) + 1 + len(HELM_PACKAGES) + 2
     for group in _COMPILED:
         programs += len(await ProgramBuilder(progress=progress).ensure_programs(group))
     files = 0
@@ -53,13 +61,15 @@ async def build_all(progress: Progress) -> int:
 
 def main() -> int:
     """The program."""
-    if sys.argv[1:2] == ["--beside"]:
-        build = build_child_argv((sys.executable, "-m", "tools.peers"))
-        return asyncio.run(run_beside(sys.argv[2:], build=build, log=get_programs_cache() / "build.log"))
+    quick = ["--quick"] if sys.argv[1:2] == ["--quick"] else []
+    arguments = sys.argv[1 + len(quick) :]
+    if arguments[:1] == ["--beside"]:
+        build = build_child_argv((sys.executable, "-m", "tools.peers", *quick))
+        return asyncio.run(run_beside(arguments[1:], build=build, log=get_programs_cache() / "build.log"))
     began = time.monotonic()
     try:
         with open_progress(sys.stderr) as progress:
-            count = asyncio.run(build_all(progress))
+            count = asyncio.run(fetch_quick(progress) if quick else build_all(progress))
     except GitopsError as error:
         report_error(error)
         return 1

@@ -36,6 +36,7 @@ from gitops_ctl.local.programs.builder import ProgramBuilder
 from gitops_ctl.local.programs.recipes import CONTROL_PLANE, GITEA, KUBERNETES, KUEUE, KWOK, NFD
 from gitops_ctl.local.progress import LineProgress, stderr_progress
 from gitops_ctl.local.state import SystemDirectory
+from tests.support.runner.tiers import QUICK
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
@@ -193,7 +194,7 @@ def are_built() -> bool:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Asked once for all workers: they must come to the same order, also while something is being built."""
-    node.workerinput[_WARM] = are_built()
+    node.workerinput[_WARM] = node.config.getoption("tier") == QUICK or are_built()
     node.workerinput[_BY_TURN] = node.config.getoption("dist") == "loadfile"
 
 

@@ -35,11 +35,11 @@ def add_python(programs: Path, version: str) -> None:
 @pytest.mark.parametrize(
     ("manager", "command"),
     [
-        ("apt-get", "apt-get install --no-install-recommends python3-venv git gnupg openssh-client"),
-        ("dnf", "dnf install python3 git gnupg2 openssh-clients"),
-        ("apk", "apk add python3 git gnupg openssh-keygen"),
-        ("brew", "brew install python3 git gnupg openssh"),
-        ("", "by their names in Debian: python3-venv git gnupg openssh-client"),
+        ("apt-get", "apt-get install --no-install-recommends python3-venv git openssh-client"),
+        ("dnf", "dnf install python3 git openssh-clients"),
+        ("apk", "apk add python3 git openssh-client"),
+        ("brew", "brew install python3 git openssh"),
+        ("", "by their names in Debian: python3-venv git openssh-client"),
     ],
 )
 def test_missing_tools_are_named_together_with_one_command_of_this_system(
@@ -49,7 +49,7 @@ def test_missing_tools_are_named_together_with_one_command_of_this_system(
         (programs / manager).symlink_to("/usr/bin/true")
     done = setup(programs, "test-tools")
     assert done.returncode == 1
-    assert "missing: python3 git gpg ssh-keygen" in done.stderr
+    assert "missing: python3 git ssh" in done.stderr
     assert command in done.stderr
 
 
