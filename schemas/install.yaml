@@ -5728,6 +5728,38 @@ spec:
                 minimum: 1
                 type: integer
                 description: NETCONF port. Defaults to 830.
+              jumpHost:
+                description: An SSH server that forwards every NETCONF connection to the device. gNOI does not use it.
+                properties:
+                  address:
+                    description: IP address or host name of the jump host.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  port:
+                    maximum: 65535
+                    minimum: 1
+                    type: integer
+                    description: SSH port. Defaults to 22.
+                  credentialSecretRef:
+                    x-kubernetes-preserve-unknown-fields: true
+                    description: Secret with the jump host's own `username`, `password` or `privateKey`, and `known_hosts`.
+                    properties:
+                      name:
+                        description: Name of the Secret.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                    required:
+                    - name
+                    type: object
+                required:
+                - address
+                - credentialSecretRef
+                type: object
+              allowSshSha1:
+                type: boolean
+                description: Permit SHA-1 signatures (`ssh-rsa`) and SHA-1 key exchange if the device has nothing better.
               allowUnconfirmedWrites:
                 type: boolean
                 description: Permit configuration writes to a device that lacks confirmed commit and cannot roll back automatically.

@@ -225,6 +225,9 @@ class ErrorCode(enum.Enum):
     JOURNAL_UNAVAILABLE = ErrorSpec(4110, "journal-unavailable", "JournalUnavailable", "free disk space under --journal-dir, or make it writable")
     CLAIM_HISTORY_LOST = ErrorSpec(4111, "claim-history-lost", "ClaimHistoryLost", "restore the journal, or attest the open upgrade")
 
+    # 4115 and up: SSH below NETCONF
+    SSH_SHA1_REQUIRED = ErrorSpec(4115, "ssh-sha1-required", "SshSha1Required", "enable SHA-2 algorithms on the SSH server, or allow SHA-1 for this device")
+
     # 412x: gNOI of network devices
     GNOI_UNAVAILABLE = ErrorSpec(4120, "gnoi-unavailable", "GnoiUnavailable", "make the gNOI port of the device reachable from the worker, or correct spec.address and spec.gnoi.port")
     GNOI_TLS_REFUSED = ErrorSpec(4121, "gnoi-tls-refused", "GnoiUnavailable", "correct the certificates of the device, or those in the Secret of spec.gnoi.tls")

@@ -1,12 +1,13 @@
 """Parses the credential Secret of a device.
 
 The Secret has `username` (unless the device's spec sets one), and either `password` or `privateKey` with an optional
-`passphrase`. `known_hosts` (or `knownHosts`) pins the host key. No error contains a value.
+`passphrase`. `known_hosts` (or `knownHosts`) pins the host key. The Secret of a jump host has the same keys. No error
+contains a value.
 """
 
 import io
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 import paramiko
@@ -17,7 +18,10 @@ from cryptography.hazmat.primitives.asymmetric import ec, ed25519, rsa
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.host_key import HostKey, find_pinned_keys
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 
+NETCONF_PORT: Final = 830
+SSH_PORT: Final = 22
 _KEY_CLASSES: Final = (
     (ed25519.Ed25519PrivateKey, paramiko.Ed25519Key),
     (rsa.RSAPrivateKey, paramiko.RSAKey),
@@ -51,6 +55,36 @@ class SshEndpoint:
     port: int
     host_keys: tuple[HostKey, ...]
     login: Login
+    allow_sha1: bool = False
+    jump_host: "SshEndpoint | None" = None
+    """The SSH server that forwards the connection."""
+
+
+def parse_device_endpoint(
+    spec: JsonObject, data: Mapping[str, bytes], jump_data: Mapping[str, bytes], *, name: str
+) -> SshEndpoint:
+    """Return the NETCONF endpoint of a CiscoDevice, given the data of its credential Secret and of its jump host's.
+
+    Raises:
+        TerminalError: DEVICE_CREDENTIAL_INVALID or HOST_KEYS_INVALID.
+    """
+    address, port = get_str(spec, "address"), get_int(spec, "netconfPort") or NETCONF_PORT
+    endpoint = parse_ssh_endpoint(data, name=name, address=address, port=port, username=get_str(spec, "username"))
+    jump_host = None
+    if spec.get("jumpHost") is not None:
+        jump = get_object(spec, "jumpHost")
+        jump_host = parse_jump_host(
+            jump_data, name=name, address=get_str(jump, "address"), port=get_int(jump, "port") or SSH_PORT
+        )
+    return replace(endpoint, allow_sha1=get_bool(spec, "allowSshSha1"), jump_host=jump_host)
+
+
+def parse_jump_host(data: Mapping[str, bytes], *, name: str, address: str, port: int) -> SshEndpoint:
+    """Like `parse_ssh_endpoint`, for the jump host of the device `name`. An error names the jump host."""
+    try:
+        return parse_ssh_endpoint(data, name=name, address=address, port=port)
+    except TerminalError as error:
+        raise TerminalError(f"the jump host {address}: {error.message}", code=error.code, subject=name) from None
 
 
 def parse_ssh_endpoint(
@@ -69,7 +103,7 @@ def parse_ssh_endpoint(
         values.get("passphrase", "").rstrip("\r\n"),
     )
     if not login.username:
-        raise _build_credential_error("no username is set in the device's spec or in its credential Secret", name)
+        raise _build_credential_error("no username is set in the credential Secret", name)
     if bool(login.password) == bool(login.private_key):
         raise _build_credential_error("the credential Secret must contain exactly one of password and privateKey", name)
     if login.private_key:

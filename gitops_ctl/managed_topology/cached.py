@@ -19,7 +19,7 @@ from gitops_ctl.fleet import names
 from gitops_ctl.fleet.apps import hosts_apps
 from gitops_ctl.fleet.handoff import get_handoff_phase
 from gitops_ctl.fleet.json_fields import get_time
-from gitops_ctl.fleet.worker_revision import get_device_secrets
+from gitops_ctl.fleet.jump_host import list_secret_names
 from gitops_ctl.kube.runtime.cache import Cache
 from gitops_ctl.managed_topology.devices.plan.identity import IdentityClaim
 from gitops_ctl.managed_topology.devices.plan.maintenance import get_holder, has_open_claim
@@ -117,7 +117,7 @@ def trim_device(obj: JsonObject) -> CachedDevice:
         spec_key=_fingerprint(spec),
         claim=IdentityClaim.from_device(obj),
         has_finalizer=names.DEVICE_FINALIZER in get_list(metadata, "finalizers"),
-        secrets=tuple(name for name in get_device_secrets(spec) if name),
+        secrets=list_secret_names(spec),
         app_node=get_str(status, "nodeIdentity", "nodeName") if hosts_apps(spec) else "",
         is_released=get_handoff_phase(obj).is_released,
         is_settled=get_str(status, "phase") == "Ready" and is_proven,

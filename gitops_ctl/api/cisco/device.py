@@ -136,6 +136,17 @@ class AppHosting(CiscoModel):
         return self.vlan is None or self.interface == "AppGigabitEthernet"
 
 
+class JumpHost(CiscoModel):
+    """An SSH server that forwards every NETCONF connection to the device. gNOI does not use it."""
+
+    address: Annotated[str, Field(min_length=1, max_length=253)]
+    """IP address or host name of the jump host."""
+    port: Port | None = None
+    """SSH port. Defaults to 22."""
+    credential_secret_ref: SecretName
+    """Secret with the jump host's own `username`, `password` or `privateKey`, and `known_hosts`."""
+
+
 class DeviceSpec(OpenCiscoModel):
     """Identity and connection settings of the device."""
 
@@ -152,6 +163,9 @@ class DeviceSpec(OpenCiscoModel):
     tls: DeviceTls | None = None
     netconf_port: Port | None = None
     """NETCONF port. Defaults to 830."""
+    jump_host: JumpHost | None = None
+    allow_ssh_sha1: bool | None = None
+    """Permit SHA-1 signatures (`ssh-rsa`) and SHA-1 key exchange if the device has nothing better."""
     allow_unconfirmed_writes: bool | None = None
     """Permit configuration writes to a device that lacks confirmed commit and cannot roll back automatically."""
     gnoi: Gnoi | None = None

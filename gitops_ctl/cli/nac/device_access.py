@@ -2,9 +2,12 @@
 
 import os
 import sys
-from dataclasses import dataclass
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Final
+from urllib.parse import urlsplit
 
 import click
 from lxml import etree
@@ -14,15 +17,17 @@ from gitops_ctl.cli.connection import ClusterTarget, connect, suggest_offline_op
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused, TerminalError
 from gitops_ctl.core.host_key import find_pinned_keys
-from gitops_ctl.core.json_value import get_int, get_str
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT, parse_device_endpoint, parse_jump_host
 from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.device.netconf.editor import NetconfEditor
 from gitops_ctl.device.worker.secret_reader import SecretReader
+from gitops_ctl.fleet.jump_host import get_jump_secret
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.nac.device import build_object_name
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105
-_NETCONF_PORT: Final = 830
+JUMP_PASSWORD_VARIABLE: Final = "GITOPS_CTL_JUMP_PASSWORD"  # noqa: S105
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,38 +39,69 @@ class DirectAccess:
     username: str
     known_hosts: Path | None
     private_key: Path | None
+    allow_ssh_sha1: bool = False
+    jump_host: str | None = None
+    jump_private_key: Path | None = None
 
 
 def build_direct_endpoint(device: str, access: DirectAccess) -> SshEndpoint:
-    """Build an endpoint from options. The host key is checked before the user is prompted for a password."""
+    """Build an endpoint from options. The host keys are checked before the user is prompted for a password."""
     if not access.username:
         raise click.UsageError("--address needs --username")
-    file, port = access.known_hosts or Path.home() / ".ssh/known_hosts", access.port or _NETCONF_PORT
-    data = {"known_hosts": file.read_bytes() if file.exists() else b""}
+    if access.jump_private_key and access.jump_host is None:
+        raise click.UsageError("--jump-private-key needs --jump-host")
+    file, port = access.known_hosts or Path.home() / ".ssh/known_hosts", access.port or NETCONF_PORT
+    data = _read_known_hosts(file, access.address, port, "`show ip ssh` on the device's console")
+    jump_host = None
+    if access.jump_host is not None:
+        user, address, jump_port = _split_jump_host(access.jump_host)
+        jump_data = _read_known_hosts(file, address, jump_port, "the one on the jump host")
+        jump_data |= _read_login(
+            f"{user}@{address}", access.jump_private_key, JUMP_PASSWORD_VARIABLE, "--jump-private-key"
+        )
+        jump_data["username"] = os.fsencode(user)
+        jump_host = parse_jump_host(jump_data, name=device, address=address, port=jump_port)
+    data |= _read_login(f"{access.username}@{access.address}", access.private_key, PASSWORD_VARIABLE, "--private-key")
+    endpoint = parse_ssh_endpoint(data, name=device, address=access.address, port=port, username=access.username)
+    return replace(endpoint, allow_sha1=access.allow_ssh_sha1, jump_host=jump_host)
+
+
+def _split_jump_host(text: str) -> tuple[str, str, int]:
+    """The error does not quote the text, in case it has a password."""
+    user, _, server = text.rpartition("@")
+    with suppress(ValueError):
+        parts = urlsplit(f"//{server}")
+        if user and ":" not in user and parts.hostname and parts.netloc == server and "," not in text:
+            return user, parts.hostname, SSH_PORT if parts.port is None else parts.port
+    raise click.BadParameter(
+        "give one jump host as USER@HOST or USER@HOST:PORT, with an IPv6 address in brackets", param_hint="--jump-host"
+    )
+
+
+def _read_known_hosts(file: Path, address: str, port: int, original: str) -> dict[str, bytes]:
+    content = file.read_bytes() if file.exists() else b""
     try:
-        find_pinned_keys(data["known_hosts"].decode(errors="replace"), host=access.address, port=port)
+        find_pinned_keys(content.decode(errors="replace"), host=address, port=port)
     except TerminalError as error:
         error.subject = str(file)
         error.hint = (
-            f"add the line that `ssh-keyscan -p {port} {access.address}` prints, "
-            "after comparing the key with `show ip ssh` on the device's console"
+            f"add the line that `ssh-keyscan -p {port} {address}` prints, after comparing the key with {original}"
         )
         raise
-    password = os.environ.get(PASSWORD_VARIABLE, "")
-    if access.private_key is not None:
-        data |= {"privateKey": access.private_key.read_bytes(), "passphrase": os.fsencode(password)}
-    elif password or sys.stdin.isatty():
-        prompt = f"Password of {access.username}@{access.address}"
-        data["password"] = os.fsencode(password or click.prompt(prompt, hide_input=True, err=True))
-    else:
-        raise click.UsageError(
-            f"there is no terminal to ask for the password: set {PASSWORD_VARIABLE} or give --private-key"
-        )
-    return parse_ssh_endpoint(data, name=device, address=access.address, port=port, username=access.username)
+    return {"known_hosts": content}
+
+
+def _read_login(account: str, private_key: Path | None, variable: str, key_option: str) -> dict[str, bytes]:
+    password = os.environ.get(variable, "")
+    if private_key is not None:
+        return {"privateKey": private_key.read_bytes(), "passphrase": os.fsencode(password)}
+    if not password and not sys.stdin.isatty():
+        raise click.UsageError(f"there is no terminal to ask for the password: set {variable} or give {key_option}")
+    return {"password": os.fsencode(password or click.prompt(f"Password of {account}", hide_input=True, err=True))}
 
 
 async def fetch_endpoint(device: str, target: ClusterTarget) -> SshEndpoint:
-    """Build an endpoint from the CiscoDevice and its credential Secret, read with the user's permissions."""
+    """Build an endpoint from the CiscoDevice and its Secrets, read with the user's permissions."""
     name = validate_name(build_object_name(device) or device)
     subject = f"CiscoDevice/{target.namespace}/{name}"
     with suggest_offline_option("--address"):
@@ -74,19 +110,18 @@ async def fetch_endpoint(device: str, target: ClusterTarget) -> SshEndpoint:
             if obj is None:
                 hint = "`kubectl get ciscodevices -A` lists the devices; without one, give --address"
                 raise NotFound(f"there is no CiscoDevice {name} in {target.namespace}", subject=subject, hint=hint)
-            secret_name = get_str(obj, "spec", "credentialSecretRef", "name")
-            reader = SecretReader(client, namespace=target.namespace)
-            secret = await reader.read(validate_name(secret_name)) if secret_name else None
+            spec, reader = get_object(obj, "spec"), SecretReader(client, namespace=target.namespace)
+            data = await _fetch_secret(reader, get_str(spec, "credentialSecretRef", "name"), subject)
+            jump_data = await _fetch_secret(reader, get_jump_secret(spec), subject) if get_jump_secret(spec) else {}
+    return parse_device_endpoint(spec, data, jump_data, name=name)
+
+
+async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mapping[str, bytes]:
+    secret = await reader.read(validate_name(name)) if name else None
     if secret is None:
-        message = f"the Secret {secret_name} does not exist" if secret_name else "spec.credentialSecretRef is not set"
+        message = f"the Secret {name} does not exist" if name else "spec.credentialSecretRef is not set"
         raise Refused(message, code=ErrorCode.DEVICE_CREDENTIAL_INVALID, subject=subject)
-    return parse_ssh_endpoint(
-        secret.data,
-        name=name,
-        address=get_str(obj, "spec", "address"),
-        port=get_int(obj, "spec", "netconfPort") or _NETCONF_PORT,
-        username=get_str(obj, "spec", "username"),
-    )
+    return secret.data
 
 
 async def read_native(endpoint: SshEndpoint) -> etree._Element | None:

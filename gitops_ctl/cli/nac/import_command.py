@@ -15,6 +15,7 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, writ
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.importer import ImportResult
@@ -23,6 +24,15 @@ from gitops_ctl.nac.device import build_object_name
 
 MAX_XML_BYTES: Final = 64 * 2**20
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_LOGIN_OPTIONS: Final = (
+    "port",
+    "username",
+    "known_hosts",
+    "private_key",
+    "allow_ssh_sha1",
+    "jump_host",
+    "jump_private_key",
+)
 _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `show running-config | format netconf-xml`"
 
 
@@ -40,13 +50,17 @@ _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `sh
 @click.option("--username", help="User on the device.")
 @click.option("--known-hosts", type=_FILE, help="Pins the host key. Default: ~/.ssh/known_hosts.")
 @click.option("--private-key", type=_FILE, help="Log in with this key instead of a password.")
+@click.option("--allow-ssh-sha1", is_flag=True, help="Accept SHA-1 in SSH if the device has nothing better.")
+@click.option("--jump-host", metavar="USER@HOST[:PORT]", help="Connect through this jump host. --known-hosts pins it.")
+@click.option("--jump-private-key", type=_FILE, help="Log in to the jump host with this key instead of a password.")
 @click.option("-o", "--output", type=click.Choice(["json"]), help="Print the result and its report as JSON.")
 def command(device: str, file: Path | None, force: bool, release: str, output: str | None, **source: Any) -> None:
     """Read the running configuration of a device, and write it as raw data. The device is not changed.
 
     Address, host key and credentials come from the CiscoDevice in --namespace, or from --address and its options. The
-    password, or the passphrase of the key, is taken from GITOPS_CTL_DEVICE_PASSWORD; a terminal is asked for a password.
-    Secrets become !env references, and what no table covers is listed.
+    password, or the passphrase of the key, is taken from GITOPS_CTL_DEVICE_PASSWORD, and that of a jump host from
+    GITOPS_CTL_JUMP_PASSWORD; a terminal is asked for a password. Secrets become !env references, and what no table
+    covers is listed.
     """
     if not build_object_name(device) or not device.isprintable():
         raise click.BadParameter(
@@ -82,9 +96,9 @@ def _read_source(device: str, source: dict[str, Any]) -> etree._Element | None:
     given = [f"--{name.replace('_', '-')}" for name in ("from_xml", "namespace", "address") if source[name]]
     if len(given) != 1:
         raise click.UsageError("give one of --namespace (the CiscoDevice in a cluster), --address and --from-xml")
-    login = {name: source[name] for name in ("port", "username", "known_hosts", "private_key")}
-    if any(login.values()) and not source["address"]:
-        raise click.UsageError("--port, --username, --known-hosts and --private-key need --address")
+    login = {name: source[name] for name in _LOGIN_OPTIONS}
+    if not source["address"] and (stray := [f"--{name.replace('_', '-')}" for name in login if login[name]]):
+        raise click.UsageError(f"{', '.join(stray)} can be given only with --address")
     if source["from_xml"]:
         return _read_xml(source["from_xml"])
     # The SSH and Kubernetes libraries take longer to import than a file takes to convert.
@@ -106,12 +120,8 @@ def _read_xml(file: Path) -> etree._Element:
         data = stream.read(MAX_XML_BYTES + 1)
     if len(data) > MAX_XML_BYTES:
         raise refuse(f"the file is larger than {MAX_XML_BYTES // 2**20} MiB")
-    parser = etree.XMLParser(resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True)
     try:
-        # A reply that was copied from an SSH session ends with the framing of NETCONF 1.0.
-        root = etree.fromstring(
-            data.lstrip().rstrip(b" \r\n").removesuffix(b"]]>]]>") if b"\0" not in data else data, parser
-        )
+        root = _parse_saved_xml(data)
     except etree.XMLSyntaxError as error:
         # The parser's message can quote the text, which holds secrets.
         raise refuse("the file is not well-formed XML", error.lineno or 0) from None
@@ -121,6 +131,19 @@ def _read_xml(file: Path) -> etree._Element:
     if len(result) != 1:
         raise refuse(f"the file has {len(result)} <native> elements of Cisco-IOS-XE-native; one is required")
     return result[0]
+
+
+def _parse_saved_xml(data: bytes) -> etree._Element:
+    parser = etree.XMLParser(resolve_entities=False, no_network=True, remove_comments=True, remove_pis=True)
+    if b"\0" in data:
+        return etree.fromstring(data, parser)  # UTF-16
+    # A reply that was copied from an SSH session ends with the framing of NETCONF 1.0.
+    data = data.lstrip().rstrip(b" \r\n").removesuffix(b"]]>]]>")
+    try:
+        return etree.fromstring(data, parser)
+    except etree.XMLSyntaxError:
+        # Only now, because a file may declare another encoding.
+        return etree.fromstring(decode_xml(data).encode(), parser)
 
 
 def _write_file(file: Path, text: str) -> None:

@@ -25,6 +25,7 @@ from gitops_ctl.core.errors import ReplyLost, Unavailable
 from gitops_ctl.device.credentials import Login, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.device.netconf.reply import BASE, NetconfRefused, NetconfReply, RpcError, UnusableResponse
 from gitops_ctl.device.netconf.session import NetconfLimits, PinnedSession, silence_library_logs
+from gitops_ctl.device.netconf.unreadable import require_readable
 
 __all__ = [
     "Login",
@@ -103,9 +104,10 @@ class NetconfSession:
         Raises:
             Unavailable: the request was not sent.
             ReplyLost: the request was sent and may have taken effect.
-            NetconfRefused: the device replied with errors.
+            NetconfRefused: the device replied with errors, or the request holds a value that could not be read whole.
             UnusableResponse: the reply is not valid NETCONF.
         """
+        require_readable(operation, subject=self.name)
         limit = timeout_s or self._limits.rpc_s
         timeout_error = ReplyLost(f"no reply within {limit:g} s", code=ErrorCode.NETCONF_REPLY_LOST, subject=self.name)
         call = lambda: self._session.call(operation, timeout_s=limit, secrets=secrets)  # noqa: E731  it is run elsewhere
@@ -136,18 +138,20 @@ class NetconfClient:
 
         Raises:
             Unavailable: the connection failed or timed out, or the device has no free session.
-            BlockedError: the host key does not match, or the login was rejected.
+            BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
         """
-        limits = self._limits
+        limits, jump_host = self._limits, endpoint.jump_host
+        open_s = limits.open_s * (2 if jump_host else 1)
+        route = f" through the jump host {jump_host.address}" if jump_host else ""
         async with self._slots:
             pinned = PinnedSession(endpoint, limits)
             thread = _SessionThread(f"netconf {endpoint.name}", pinned)
             session = NetconfSession(pinned, thread, limits)
             try:
                 timeout_error = Unavailable(
-                    f"no session within {limits.open_s:g} s", code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name
+                    f"no session within {open_s:g} s{route}", code=ErrorCode.NETCONF_UNAVAILABLE, subject=endpoint.name
                 )
-                session.capabilities = await thread.run(pinned.open, limit_s=limits.open_s, timeout_error=timeout_error)
+                session.capabilities = await thread.run(pinned.open, limit_s=open_s, timeout_error=timeout_error)
                 yield session
                 await thread.run(
                     pinned.close_gracefully, limit_s=2 * limits.close_s + limits.margin_s, timeout_error=timeout_error

@@ -1,12 +1,14 @@
 """Splits a byte stream into NETCONF messages, in both framings of RFC 6242. No I/O.
 
 ncclient's parser rescans its whole buffer for each packet, which takes minutes for a large reply, and has no size
-limit. This one reads each byte once. It rejects messages that are too large, badly framed or not UTF-8, and any
-document type declaration, which NETCONF forbids but XML parsers obey.
+limit. This one reads each byte once. It rejects messages that are too large or badly framed, and any document
+type declaration, which NETCONF forbids but XML parsers obey. Bytes that are not text are marked; see `decode_xml`.
 """
 
 import re
 from typing import Final
+
+from gitops_ctl.core.unreadable_text import decode_xml
 
 MAX_REPLY_BYTES: Final = 32 * 1024 * 1024
 """The maximum size of one message."""
@@ -36,7 +38,7 @@ class NetconfFramer:
         """Add received bytes and return the messages that they complete, in order.
 
         Raises:
-            FramingError: a message is too large, badly framed, not UTF-8, or has a document type declaration.
+            FramingError: a message is too large, badly framed, or has a document type declaration.
         """
         self._pending += data
         messages = []
@@ -93,10 +95,7 @@ class NetconfFramer:
 
 
 def _decode_message(message: bytes) -> str:
-    try:
-        text = message.decode()
-    except UnicodeDecodeError as error:
-        raise FramingError(f"byte {error.start} is not UTF-8") from error
+    text = decode_xml(message)
     if "<!DOCTYPE" in text:
         raise FramingError("a document type declaration, which NETCONF forbids")
-    return text.strip()
+    return text

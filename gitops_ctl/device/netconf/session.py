@@ -1,20 +1,16 @@
 """The blocking side of a NETCONF session over SSH. It runs in the session's dedicated thread.
 
 ncclient handles message ids, the hello and waiting for replies; this module replaces the parts that it gets wrong. The
-whole host key is compared before any credential is sent, also for RSA. Vendor handlers are not used, because they
-accept any host key. Every wait has a timeout, and after a timeout or an error the connection is aborted instead of
-closed gracefully. The reader thread blocks until data arrives and the session's thread writes requests, so nothing
-polls.
+connection is an `SshConnection`, because ncclient's vendor handlers accept any host key. Every wait has a timeout, and
+after a timeout or an error the connection is aborted instead of closed gracefully. The reader thread blocks until data
+arrives and the session's thread writes requests, so nothing polls.
 """
 
 import logging
-import socket
 import threading
-from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
-import paramiko
 import structlog
 from lxml import etree
 from ncclient.devices.default import DefaultDeviceHandler
@@ -24,18 +20,16 @@ from ncclient.transport.errors import SessionCloseError, TransportError
 from ncclient.transport.ssh import SSHSession
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
-from gitops_ctl.core.host_key import HostKey, list_key_algorithms
-from gitops_ctl.core.redact import redact_text
-from gitops_ctl.device.credentials import SshEndpoint, is_login_rejected, load_private_key
+from gitops_ctl.core.errors import GitopsError, ReplyLost, Unavailable
+from gitops_ctl.device.credentials import SshEndpoint
 from gitops_ctl.device.netconf.framing import MAX_REPLY_BYTES, NetconfFramer
 from gitops_ctl.device.netconf.reply import BASE, NetconfReply, parse_reply
+from gitops_ctl.device.netconf.ssh import SSH_ERRORS, SshConnection
 
 log = structlog.get_logger(__name__)
 
 BASE_11: Final = "urn:ietf:params:netconf:base:1.1"
 _CAPABILITIES: Final = ["urn:ietf:params:netconf:base:1.0", BASE_11]
-_KEEPALIVE_S: Final = 30
 _READ_BYTES: Final = 64 * 1024
 
 
@@ -54,7 +48,7 @@ class NetconfLimits:
 
     @property
     def open_s(self) -> float:
-        """The time for TCP, key exchange, authentication and the hello."""
+        """The time for TCP, key exchange, authentication and the hello, at each hop."""
         return self.tcp_s + 3 * self.hello_s + self.margin_s
 
 
@@ -93,7 +87,7 @@ class PinnedSession(SSHSession):
         self.endpoint = endpoint
         self._limits = limits
         self._framing = NetconfFramer(max_bytes=limits.max_reply_bytes)
-        self._socket: socket.socket | None = None
+        self._connection = SshConnection(endpoint, tcp_s=limits.tcp_s, step_s=limits.hello_s)
         self._aborted = threading.Event()
 
     def open(self) -> frozenset[str]:
@@ -101,12 +95,10 @@ class PinnedSession(SSHSession):
 
         Raises:
             Unavailable: the connection failed or timed out.
-            BlockedError: the host key does not match, or the login was rejected.
+            BlockedError: the host key does not match, the login was rejected, or the device needs SHA-1.
         """
         try:
-            self._connect()
-            self._verify_host_key()
-            self._log_in()
+            self._transport = self._connection.open()
             self._start_subsystem()
         except BaseException:
             self.disconnect()
@@ -133,8 +125,9 @@ class PinnedSession(SSHSession):
             raise self._build_unavailable("the session is closed") from error
         except Exception as error:
             # Any exception that ended the reader thread is re-raised here.
+            detail = self._describe_error(error)
             self.disconnect()
-            raise self._build_reply_lost(_describe_error(error, secrets=self.endpoint.login.secrets)) from error
+            raise self._build_reply_lost(detail) from error
         all_secrets = (*self.endpoint.login.secrets, *(secrets or ()))
         return parse_reply(raw.xml, subject=self.endpoint.name, secrets=all_secrets, verbatim=secrets is not None)
 
@@ -154,21 +147,14 @@ class PinnedSession(SSHSession):
         self._aborted.set()
         self._closing.set()
         self._connected = False
-        if self._socket is not None:
-            # Unlike close, this wakes the SSH thread, which would otherwise exit only after its next poll.
-            with suppress(OSError):
-                self._socket.shutdown(socket.SHUT_RDWR)
-        if self._transport is not None:
-            self._transport.close()
-        if self._socket is not None:
-            self._socket.close()
+        self._connection.abort()
 
     def disconnect(self) -> None:
         """Abort the connection, and wait a bounded time for its threads to exit."""
         self.abort()
-        transport: paramiko.Transport | None = self._transport
-        for thread in (transport, self):
-            if thread is not None and thread.is_alive() and thread is not threading.current_thread():
+        threads: tuple[threading.Thread, ...] = (*self._connection.threads, self)
+        for thread in threads:
+            if thread.is_alive() and thread is not threading.current_thread():
                 thread.join(self._limits.close_s)
 
     def close(self) -> None:
@@ -201,86 +187,20 @@ class PinnedSession(SSHSession):
                 # The channel's timeout is meant for writes; a read may wait as long as the caller does.
                 continue
 
-    def _connect(self) -> None:
-        endpoint, limits = self.endpoint, self._limits
-        try:
-            self._socket = socket.create_connection((endpoint.address, endpoint.port), timeout=limits.tcp_s)
-            # SSH sends small packets back to back; the second would wait for a delayed ACK of the first.
-            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        except OSError as error:
-            raise self._build_unavailable(
-                f"cannot connect to port {endpoint.port}: {error.strerror or error}"
-            ) from error
-        if self._aborted.is_set():
-            # The caller stopped waiting while the name was being resolved.
-            raise self._build_unavailable("the connection attempt was aborted")
-        self._transport = transport = paramiko.Transport(self._socket)
-        transport.banner_timeout = transport.handshake_timeout = transport.auth_timeout = limits.hello_s
-        transport.channel_timeout = limits.hello_s
-        transport.get_security_options().key_types = list_key_algorithms(endpoint.host_keys)
-        try:
-            transport.start_client(timeout=limits.hello_s)
-        except paramiko.ssh_exception.IncompatiblePeer as error:
-            if "host key" in str(error):
-                raise self._build_host_key_error("a key of another type") from error
-            raise self._build_unavailable(f"no common SSH algorithms: {error}") from error
-        except (paramiko.SSHException, OSError, EOFError) as error:
-            raise self._build_unavailable(
-                f"no SSH on port {endpoint.port}: {_describe_error(error, secrets=self.endpoint.login.secrets)}"
-            ) from error
-        transport.set_keepalive(_KEEPALIVE_S)
-
-    def _verify_host_key(self) -> None:
-        try:
-            presented = self._transport.get_remote_server_key()
-        except paramiko.SSHException as error:
-            # paramiko's `start_client` returns silently on a timeout.
-            message = f"no SSH on port {self.endpoint.port} within {self._limits.hello_s:g} s"
-            raise self._build_unavailable(message) from error
-        key = HostKey(presented.get_name(), presented.asbytes())
-        if key not in self.endpoint.host_keys:
-            raise self._build_host_key_error(f"{key.type} {key.fingerprint}")
-
-    def _log_in(self) -> None:
-        login = self.endpoint.login
-        try:
-            if login.private_key:
-                missing = self._transport.auth_publickey(
-                    login.username, load_private_key(login, name=self.endpoint.name)
-                )
-            else:
-                missing = self._transport.auth_password(login.username, login.password)
-        except paramiko.AuthenticationException as error:
-            if not is_login_rejected(self._transport, error):
-                raise self._build_unavailable(
-                    "the login got no response: it timed out, or the connection closed"
-                ) from error
-            if isinstance(error, paramiko.BadAuthenticationType):
-                raise self._build_login_error(f"only {', '.join(error.allowed_types)} is allowed") from error
-            raise self._build_login_error("the credential was rejected") from error
-        except (paramiko.SSHException, OSError, EOFError) as error:
-            raise self._build_unavailable(
-                f"the connection closed during login: {_describe_error(error, secrets=self.endpoint.login.secrets)}"
-            ) from error
-        if missing:
-            raise self._build_login_error(f"the server also requires {', '.join(missing)}")
-
     def _start_subsystem(self) -> None:
         try:
             self._channel = self._transport.open_session(timeout=self._limits.hello_s)
             self._channel.invoke_subsystem("netconf")
-        except (paramiko.SSHException, OSError, EOFError) as error:
+        except SSH_ERRORS as error:
             raise self._build_unavailable(
-                f"the NETCONF subsystem was rejected: {_describe_error(error, secrets=self.endpoint.login.secrets)}"
+                f"the NETCONF subsystem was rejected: {self._describe_error(error)}"
             ) from error
         self._channel.settimeout(self._limits.rpc_s)
         self._connected = True
         try:
             self._post_connect(self._limits.hello_s)
         except Exception as error:
-            raise self._build_unavailable(
-                f"no NETCONF hello: {_describe_error(error, secrets=self.endpoint.login.secrets)}"
-            ) from error
+            raise self._build_unavailable(f"no NETCONF hello: {self._describe_error(error)}") from error
         self._framing.chunked = BASE_11 in self.server_capabilities
 
     def _build_unavailable(self, detail: str) -> Unavailable:
@@ -289,22 +209,11 @@ class PinnedSession(SSHSession):
     def _build_reply_lost(self, detail: str) -> ReplyLost:
         return ReplyLost(detail, code=ErrorCode.NETCONF_REPLY_LOST, subject=self.endpoint.name)
 
-    def _build_login_error(self, detail: str) -> BlockedError:
-        message = f"the device denied the credential Secret's login: {detail}"
-        return BlockedError(message, code=ErrorCode.DEVICE_CREDENTIAL_REFUSED, subject=self.endpoint.name)
-
-    def _build_host_key_error(self, presented: str) -> BlockedError:
-        expected = ", ".join(f"{key.type} {key.fingerprint}" for key in self.endpoint.host_keys)
-        message = f"the device presented {presented}, but known_hosts has {expected}; nothing was sent to it"
-        return BlockedError(message, code=ErrorCode.DEVICE_HOST_KEY_REFUSED, subject=self.endpoint.name)
-
-
-def _describe_error(error: BaseException, *, secrets: tuple[str, ...]) -> str:
-    """Describe why a connection closed, without buffer contents or `secrets`."""
-    if isinstance(error, SessionCloseError):
-        return "the device closed the connection"
-    text = " ".join(redact_text(str(error), known=secrets).split())
-    return text[:200] or type(error).__name__
+    def _describe_error(self, error: BaseException) -> str:
+        """Describe why the connection closed, without the buffer contents that ncclient adds."""
+        if isinstance(error, SessionCloseError):
+            return self._connection.describe_lost_jump_host() or "the device closed the connection"
+        return self._connection.describe_error(error)
 
 
 def silence_library_logs() -> None:

@@ -8,16 +8,19 @@ from dataclasses import dataclass
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_int, get_object, get_str
-from gitops_ctl.device.credentials import SshEndpoint, parse_ssh_endpoint
+from gitops_ctl.device.credentials import SshEndpoint, parse_device_endpoint
 from gitops_ctl.device.gnoi.target import GnoiTarget, parse_tls_material, select_port, select_transport
 from gitops_ctl.device.worker.secret_reader import ObservedSecret
 from gitops_ctl.fleet.device import Device
+from gitops_ctl.fleet.jump_host import add_jump_version, get_jump_secret, list_secret_names
 from gitops_ctl.fleet.worker_revision import DeviceSecrets, get_device_secrets, worker_revision
 
-NETCONF_PORT = 830
 DRIVER = "XE"
 _MAX_PROBLEM_LENGTH = 256
 _TLS_UNCONFIGURED = "gNOI over TLS needs spec.gnoi.tls.secretRef, a Secret with ca.crt"
+_PLAINTEXT_BEHIND_JUMP_HOST = (
+    "gNOI does not go through spec.jumpHost, and without TLS it could reach another device with the same address"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,12 +57,15 @@ def build_credentials(
     secret_names = get_device_secrets(device.spec)
     versions = DeviceSecrets(*(_get_version(secrets, name) for name in secret_names))
     revision = worker_revision(template_digest=template_digest, **versions._asdict())
+    revision = add_jump_version(revision, _get_version(secrets, get_jump_secret(device.spec)))
     device_version = device.uid, device.generation
-    missing = sorted({name for name in secret_names if name and secrets.get(name) is None})
+    missing = [name for name in list_secret_names(device.spec) if secrets.get(name) is None]
     problem = f"Secret {', '.join(missing)} does not exist" if missing else _find_spec_problem(device, secret_names)
     if problem:
         return DeviceCredentials(revision, versions, None, None, problem[:_MAX_PROBLEM_LENGTH], device_version)
-    endpoint, netconf_problem = _build_endpoint(device, _get_data(secrets, secret_names.credential))
+    endpoint, netconf_problem = _build_endpoint(
+        device, _get_data(secrets, secret_names.credential), _get_data(secrets, get_jump_secret(device.spec))
+    )
     target, gnoi_problem = _build_target(
         device, endpoint, _get_data(secrets, secret_names.tls) if secret_names.tls else None
     )
@@ -74,15 +80,11 @@ def _find_spec_problem(device: Device, secret_names: DeviceSecrets) -> str:
     return "" if secret_names.credential else "spec.credentialSecretRef is not set"
 
 
-def _build_endpoint(device: Device, data: Mapping[str, bytes]) -> tuple[SshEndpoint | None, str]:
+def _build_endpoint(
+    device: Device, data: Mapping[str, bytes], jump_data: Mapping[str, bytes]
+) -> tuple[SshEndpoint | None, str]:
     try:
-        endpoint = parse_ssh_endpoint(
-            data,
-            name=device.name,
-            address=get_str(device.spec, "address"),
-            port=get_int(device.spec, "netconfPort") or NETCONF_PORT,
-            username=get_str(device.spec, "username"),
-        )
+        endpoint = parse_device_endpoint(device.spec, data, jump_data, name=device.name)
     except GitopsError as error:
         return None, f"{error.reason}: {error.message}"
     return endpoint, ""
@@ -98,7 +100,7 @@ def _build_target(
     address = get_str(device.spec, "address")
     try:
         if transport == "plaintext":
-            return GnoiTarget(address, port), ""
+            return (None, _PLAINTEXT_BEHIND_JUMP_HOST) if "jumpHost" in device.spec else (GnoiTarget(address, port), "")
         if tls is None:
             return None, _TLS_UNCONFIGURED if gnoi else ""
         login = endpoint.login if endpoint is not None else None

@@ -28,7 +28,8 @@ from gitops_ctl.device.worker.secret_reader import ObservedSecret, SecretReader
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import Device, decode_device
 from gitops_ctl.fleet.health import DEFAULT_OBSERVATION_AGE_S
-from gitops_ctl.fleet.worker_revision import DeviceSecrets, get_device_secrets, worker_revision
+from gitops_ctl.fleet.jump_host import list_secret_names
+from gitops_ctl.fleet.worker_revision import DeviceSecrets, worker_revision
 from gitops_ctl.kube.client import KubeClient
 
 T = TypeVar("T")
@@ -145,7 +146,7 @@ class DeviceContext:
         self._get_cached = get_cached
         self._secrets = secrets
         self._template_digest = template_digest
-        self._input_key: tuple[str, int, DeviceSecrets] | None = None
+        self._input_key: tuple[str, int, tuple[str, ...]] | None = None
         self._parsed: tuple[str, Device] | None = None
         self._outdated = asyncio.Event()
 
@@ -169,16 +170,15 @@ class DeviceContext:
         device = self.device
         if device is None:
             raise Unavailable(f"CiscoDevice {self.key} does not exist")
-        secret_names = get_device_secrets(device.spec)
         secrets: dict[str, ObservedSecret | None] = {}
         try:
-            for name in sorted({name for name in secret_names if name}):
+            for name in list_secret_names(device.spec):
                 secrets[name] = await self._secrets.read(name)
         except GitopsError as error:
             if self.credentials is None or self._input_key is None or self._input_key[0] != device.uid:
                 self._set_credentials(_build_unreadable_credentials(error, self._template_digest), input_key=None)
             raise
-        versions = DeviceSecrets(*(_get_version(secrets.get(name)) for name in secret_names))
+        versions = tuple(map(_get_version, secrets.values()))
         input_key = (device.uid, device.generation, versions)
         if self.credentials is None or self._input_key != input_key:
             return self._set_credentials(
@@ -205,7 +205,7 @@ class DeviceContext:
             await asyncio.gather(task, outdated, return_exceptions=True)
 
     def _set_credentials(
-        self, credentials: DeviceCredentials, *, input_key: tuple[str, int, DeviceSecrets] | None
+        self, credentials: DeviceCredentials, *, input_key: tuple[str, int, tuple[str, ...]] | None
     ) -> DeviceCredentials:
         self.credentials, self._input_key = credentials, input_key
         self._outdated.set()

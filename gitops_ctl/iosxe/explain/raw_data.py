@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
@@ -23,9 +24,9 @@ class _EnvTag:
 
 
 def import_resolvable(observed: ConfigNode, *, release: str) -> ImportResult:
-    """Import a tree. Nodes with text that a resolved file may not hold are removed from it and listed as unmapped."""
+    """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped."""
     imported = import_configuration(observed, release=release)
-    if not any(find_unresolved_values(imported.configuration)):
+    if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
         return imported
     # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
     configuration = import_configuration(observed, release=release, keep_secrets=True).configuration
@@ -46,7 +47,7 @@ def _remove_unresolved(observed: ConfigNode, desired: ConfigNode, path: str) -> 
 
 
 def _holds_unresolved(node: ConfigNode, *, deep: bool) -> bool:
-    if not node.secret and any(map(is_unresolved, (node.value, *node.keys))):
+    if not node.secret and any(is_unresolved(text) or is_unreadable(text) for text in (node.value, *node.keys)):
         return True
     return deep and any(_holds_unresolved(child, deep=True) for child in node.children.values())
 

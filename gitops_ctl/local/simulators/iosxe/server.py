@@ -19,6 +19,7 @@ import paramiko
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from paramiko.common import AUTH_FAILED, AUTH_SUCCESSFUL, OPEN_FAILED_UNKNOWN_CHANNEL_TYPE, OPEN_SUCCEEDED
+from paramiko.server import InteractiveQuery
 
 from gitops_ctl.device.netconf.client import SshEndpoint, UnusableResponse, parse_ssh_endpoint
 from gitops_ctl.device.netconf.session import silence_library_logs
@@ -112,18 +113,26 @@ class SwitchServer:
 
 
 class _Login(paramiko.ServerInterface):
-    """Admits one account by password, to the NETCONF subsystem only."""
+    """Admits one account to the NETCONF subsystem only. Like a device, it takes the password at a prompt too."""
 
     def __init__(self, username: str, password: str) -> None:
         self._account = f"{username}\0{password}".encode()
+        self._prompted_user = ""
         self.has_subsystem = threading.Event()
 
     def get_allowed_auths(self, username: str) -> str:
-        return "password"
+        return "keyboard-interactive,password"
 
     def check_auth_password(self, username: str, password: str) -> int:
         is_right = hmac.compare_digest(f"{username}\0{password}".encode(), self._account)
         return AUTH_SUCCESSFUL if is_right else AUTH_FAILED
+
+    def check_auth_interactive(self, username: str, submethods: str) -> InteractiveQuery:
+        self._prompted_user = username
+        return InteractiveQuery("", "", ("Password: ", False))
+
+    def check_auth_interactive_response(self, responses: list[str]) -> int:
+        return self.check_auth_password(self._prompted_user, responses[0]) if len(responses) == 1 else AUTH_FAILED
 
     def check_channel_request(self, kind: str, chanid: int) -> int:
         return OPEN_SUCCEEDED if kind == "session" else OPEN_FAILED_UNKNOWN_CHANNEL_TYPE

@@ -5,7 +5,7 @@ that Pod reported the revision. An available Deployment is not enough, and neith
 started.
 """
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
@@ -16,7 +16,8 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int,
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.json_fields import get_time
-from gitops_ctl.fleet.worker_revision import DeviceSecrets, get_device_secrets, worker_revision
+from gitops_ctl.fleet.jump_host import add_jump_version, get_jump_secret, list_secret_names
+from gitops_ctl.fleet.worker_revision import get_device_secrets, worker_revision
 from gitops_ctl.managed_topology.devices.plan.node import WorkerIdentity
 from gitops_ctl.managed_topology.reasons import DeviceReason
 from gitops_ctl.managed_topology.workers.plan import Plane, get_template_digest, pod_labels
@@ -94,12 +95,12 @@ def _is_ready(pod: JsonObject) -> bool:
 
 def desired_revision(device: JsonObject, *, digest: str, versions: Mapping[str, str]) -> str:
     """Return the revision that a worker must prove. `versions` maps Secret names to resourceVersions."""
-    credential, tls, provisioning = (versions.get(name, "") if name else "" for name in _get_secrets(device))
-    return worker_revision(template_digest=digest, credential=credential, tls=tls, provisioning=provisioning)
-
-
-def _get_secrets(device: JsonObject) -> DeviceSecrets:
-    return get_device_secrets(get_object(device, "spec"))
+    spec = get_object(device, "spec")
+    credential, tls, provisioning, jump_host = (
+        versions.get(name, "") if name else "" for name in (*get_device_secrets(spec), get_jump_secret(spec))
+    )
+    revision = worker_revision(template_digest=digest, credential=credential, tls=tls, provisioning=provisioning)
+    return add_jump_version(revision, jump_host)
 
 
 @dataclass(frozen=True, slots=True)
@@ -202,7 +203,8 @@ def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
         return DeviceReason.WORKER_QUARANTINED, inputs.quarantine
     if inputs.spec_problem:
         return DeviceReason.SPEC_INVALID, inputs.spec_problem
-    if missing := sorted(_find_missing(_get_secrets(inputs.device), inputs.versions)):
+    secrets = list_secret_names(get_object(inputs.device, "spec"))
+    if missing := [name for name in secrets if name not in inputs.versions]:
         return DeviceReason.SECRET_MISSING, f"Secret {', '.join(missing)} does not exist"
     if inputs.proof.problem:
         return DeviceReason.WORKER_ROLLOUT_PENDING, inputs.proof.problem
@@ -211,10 +213,6 @@ def _check_gnoi(inputs: GnoiInputs) -> tuple[DeviceReason, str]:
         message = get_str(report, "message") or "the worker could not use the contents of the Secrets"
         return DeviceReason.MATERIAL_INVALID, message
     return DeviceReason.VALIDATED, ""
-
-
-def _find_missing(secrets: DeviceSecrets, versions: Mapping[str, str]) -> Iterable[str]:
-    return (name for name in secrets if name and name not in versions)
 
 
 def validate_gnoi_spec(device: JsonObject) -> str:

@@ -6,7 +6,12 @@ from hypothesis import strategies as st
 
 from gitops_ctl.device.netconf.framing import FramingError, NetconfFramer
 
-TEXTS = st.text(alphabet=st.characters(codec="utf-8", exclude_characters="]"), max_size=60).map(str.strip)
+TEXTS = st.text(
+    alphabet=st.characters(
+        codec="utf-8", exclude_categories=["Cc", "Cn"], exclude_characters="]", include_characters="\n"
+    ),
+    max_size=60,
+).map(str.strip)
 
 
 def chunks(text: str, size: int) -> bytes:
@@ -90,9 +95,8 @@ def test_a_document_type_ends_the_session(text):
         NetconfFramer().feed(text.encode() + b"]]>]]>")
 
 
-def test_what_is_no_utf8_ends_the_session():
-    with pytest.raises(FramingError, match="byte 1 is not UTF-8"):
-        NetconfFramer().feed(b"a\xff]]>]]>")
+def test_a_character_split_across_chunks_is_whole_and_another_byte_is_marked():
+    assert chunked().feed(b"\n#2\nB\xc3\n#3\n\xbcr\xfc\n##\n") == ("Bür\ufffd(FC)",)
 
 
 def test_a_large_reply_in_small_packets_takes_no_longer_than_its_length():
