@@ -20,6 +20,7 @@ from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE, fetch_endpoint
 from gitops_ctl.cli.nac.import_command import command
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
+from gitops_ctl.device.netconf import ssh
 from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.device.netconf.ssh import SshConnection
 from gitops_ctl.local.ports import pick_ports
@@ -174,6 +175,24 @@ class TestJumpHost:
                 await reading
         finally:
             done.set()
+
+    @pytest.mark.slow
+    async def test_a_device_that_stops_answering_behind_it_ends_the_connection(self, start_sshd, monkeypatch):
+        monkeypatch.setattr(ssh, "_KEEPALIVE_S", 0.1)
+        monkeypatch.setattr(ssh, "_SILENCE_S", 1)
+        device = start_sshd()
+        connection = SshConnection(replace(device.endpoint, jump_host=start_sshd().endpoint), tcp_s=20, step_s=20)
+        with ExitStack() as stack:
+            stack.callback(connection.abort)
+            transport = connection.open()
+            while device.log.read_text().count("keepalive@openssh.com") < 12:
+                assert transport.is_active()
+                await asyncio.sleep(0.05)
+            for pid in list_descendants(device.pid):
+                os.kill(pid, signal.SIGSTOP)
+                stack.callback(os.kill, pid, signal.SIGCONT)
+            transport.join(60)
+            assert "keepalives" in str(transport.get_exception())
 
     async def test_it_never_gets_sha1(self, start_sshd, device):
         jump = start_sshd("HostKeyAlgorithms ssh-rsa").endpoint

@@ -5,6 +5,7 @@ neither the device's login nor its configuration. No agent and no OpenSSH config
 """
 
 import socket
+import sys
 import threading
 from contextlib import suppress
 from typing import Final
@@ -21,7 +22,9 @@ from gitops_ctl.device.netconf.ssh_login import LoginDenied, log_in
 from gitops_ctl.device.netconf.ssh_transport import PinnedTransport, Sha1Required
 
 SSH_ERRORS: Final = (paramiko.SSHException, OSError, EOFError)
-_KEEPALIVE_S: Final = 30
+_KEEPALIVE_S: Final = 15
+_SILENCE_S: Final = 120
+"""A connection ends after this long without an acknowledgement. It outlasts a spanning tree that converges again."""
 
 
 class SshConnection:
@@ -67,6 +70,9 @@ class SshConnection:
         self._verify_host_key(transport)
         transport.set_keepalive(_KEEPALIVE_S)
         self._log_in(transport)
+        if self._jump is not None:
+            # The jump host acknowledges TCP for a device that is gone.
+            transport.require_answers(_KEEPALIVE_S, _SILENCE_S)
         return transport
 
     def open_tunnel(self, target: SshEndpoint) -> paramiko.Channel:
@@ -117,6 +123,8 @@ class SshConnection:
             self._socket = socket.create_connection((endpoint.address, endpoint.port), timeout=self._tcp_s)
             # SSH sends small packets back to back; the second would wait for a delayed ACK of the first.
             self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            if sys.platform == "linux":
+                self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, _SILENCE_S * 1000)
         except (OSError, UnicodeError) as error:
             why = getattr(error, "strerror", "") or error
             raise self._build_unavailable(f"cannot connect to port {endpoint.port}: {why}") from error

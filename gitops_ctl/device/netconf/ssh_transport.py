@@ -14,6 +14,7 @@ from typing import Any, Final
 
 import paramiko
 from cryptography.hazmat.primitives import hashes
+from paramiko.common import cMSG_GLOBAL_REQUEST
 from paramiko.kex_gex import KexGexSHA256
 from paramiko.kex_group14 import KexGroup14SHA256
 
@@ -56,6 +57,7 @@ class PinnedTransport(paramiko.Transport):
         self.allow_sha1 = allow_sha1
         self.offered_exchanges: list[str] = []
         self._offered_signatures: list[str] = []
+        self._unanswered = 0
         self._pins_rsa = any(key.type == "ssh-rsa" for key in host_keys)
         self._preferred_keys = list_key_algorithms(host_keys)
         if allow_sha1:
@@ -78,6 +80,23 @@ class PinnedTransport(paramiko.Transport):
         # The thread ends by closing its connection, which fails if that is a channel of a jump host that just left.
         with suppress(EOFError, OSError):
             super().run()
+
+    def require_answers(self, interval_s: float, limit_s: float) -> None:
+        """Send keepalives that need an answer, and end the connection after `limit_s` without one."""
+
+        def send_keepalive() -> None:
+            if self._unanswered * interval_s >= limit_s:
+                raise paramiko.SSHException(f"no answer to keepalives for {limit_s:g} s")
+            self._unanswered += 1
+            request = paramiko.Message().add_byte(cMSG_GLOBAL_REQUEST).add_string("keepalive@openssh.com")
+            self._send_user_message(request.add_boolean(True))
+
+        self.packetizer.set_keepalive(interval_s, send_keepalive)
+
+    def _parse_request_failure(self, m: paramiko.Message) -> None:
+        self._unanswered = 0
+
+    _parse_request_success = _parse_request_failure
 
     def _really_parse_kex_init(self, m: paramiko.Message, ignore_first_byte: bool = False) -> Any:
         offer = super()._really_parse_kex_init(m, ignore_first_byte)
