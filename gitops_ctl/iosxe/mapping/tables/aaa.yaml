@@ -57,11 +57,11 @@ accounting:
   identity_default_start_stop_groups: {$items: "identity/default/start-stop/group-config/group{#}/group"}
   commands:
     $list: commands[level={level}][list-name={list_name}]
-    action_type: commands-config/action-type
-    group_broadcast: commands-config/group-config/broadcast
-    group_logger: commands-config/group-config/logger
-    groups: {$items: "commands-config/group-config/group{#}/group"}
-    broadcast: commands-config/broadcast  # module 0.1.0 only
+    action_type: {$first: [commands-config/action-type, action-type]}
+    group_broadcast: {$first: [commands-config/group-config/broadcast, group-config/broadcast]}
+    group_logger: {$first: [commands-config/group-config/logger, group-config/logger]}
+    groups: {$first: [{$items: "commands-config/group-config/group{#}/group"}, {$items: "group-config/group{#}/group"}]}
+    broadcast: {$first: [commands-config/broadcast, broadcast]}  # module 0.1.0 only
   connections:
     $list: connection[name={name}]
     <<: *accounting_methods

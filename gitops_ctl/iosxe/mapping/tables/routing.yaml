@@ -217,7 +217,7 @@ bgp:
   default_ipv4_unicast: bgp/default/ipv4-unicast
   log_neighbor_changes: bgp/log-neighbor-changes
   router_id: bgp/router-id/ip-id
-  graceful_restart: bgp/gr-options/graceful-restart
+  graceful_restart: {$first: [bgp/gr-options/graceful-restart, bgp/graceful-restart]}
   update_delay: bgp/update-delay
   router_id_interface_id: bgp/router-id/interface/{router_id_interface_type:@interface}
   peer_session_templates:

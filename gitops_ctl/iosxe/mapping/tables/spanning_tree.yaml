@@ -7,7 +7,7 @@ portfast_bpduguard_default: portfast/bpduguard/default
 extend_system_id: {$to: extend/system-id, $permanent: always}
 mst_instances:
   $list: mst/configuration/instance[id={id}]
-  vlans: {$items: vlan-ids, $convert: vlan_ids, $default: 1-4093}
+  vlans: {$first: [{$items: vlan-ids}, {$items: vlan}], $convert: vlan_ids, $default: 1-4093}
 # These entries are compared per VLAN and sent as ranges; see mapping/spanning_tree.py. Only the priority is ours.
 vlans:
   - $list: vlan[id={id}]
