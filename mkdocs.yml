@@ -136,6 +136,7 @@ nav:
       - reference/model-deployments.md
       - Network as Code: reference/network-as-code.md
       - Mapping tables: reference/mapping-tables.md
+      - Device behaviors: reference/device-behaviors.md
       - reference/network-controllers.md
       - Controller engine: reference/controller-engine.md
       - Catalyst Center: reference/catalyst-center.md

@@ -13,6 +13,7 @@ from xml.sax.saxutils import escape
 from lxml import etree
 
 from gitops_ctl.iosxe.mapping.facts import YangNode, YangType, load_facts
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.values import is_valid_value
 from gitops_ctl.local.simulators.iosxe.errors import RpcFailure
 
@@ -25,21 +26,39 @@ _LISTS: Final = ("list", "leaf-list")
 
 
 @cache
-def load_schema() -> YangNode:
+def load_schema(profile: Profile | None = None) -> YangNode:
     """Return a root above `native`, which has the nodes of the mapping tables and those that every switch has."""
-    native = load_facts()
+    native = load_facts(profile)
     own = {
         name: YangNode(name, native.namespace, "leaf", type=(YangType("string"),)) for name in ("version", "hostname")
     }
-    return YangNode(
-        "config", NETCONF, "container", children={"native": replace(native, children={**own, **native.children})}
-    )
+    children = {**own, **native.children, **_build_snmp_nodes(native.children["snmp-server"])}
+    return YangNode("config", NETCONF, "container", children={"native": replace(native, children=children)})
 
 
-def apply_edit(tree: Tree, elements: Sequence[etree._Element], default_operation: str = "merge") -> Tree:
-    """Return `tree` with the content of an edit-config applied; raises RpcFailure."""
+def _build_snmp_nodes(server: YangNode) -> dict[str, YangNode]:
+    """Add the two nodes of Cisco-IOS-XE-snmp in which a device keeps settings that the tables name elsewhere."""
+    ifindex, traps = server.children["ifindex"], server.children["source-interface"].children["traps"]
+    ifmib = YangNode("ifmib", ifindex.namespace, "container", children={"ifindex": ifindex})
+    return {
+        "snmp": YangNode("snmp", server.namespace, "container", children={"ifmib": ifmib}),
+        "snmp-server": replace(server, children={**server.children, "trap-source": replace(traps, name="trap-source")}),
+    }
+
+
+def get_node(tree: Any, *path: object) -> Any:
+    """Return the node at a path of names and keys, or None."""
+    for step in path:
+        tree = None if tree is None else tree.get(step)
+    return tree
+
+
+def apply_edit(
+    tree: Tree, elements: Sequence[etree._Element], default_operation: str = "merge", *, profile: Profile | None = None
+) -> Tree:
+    """Return `tree` with an edit-config applied; raises RpcFailure. Without a profile, every known node is accepted."""
     return _edit_children(
-        load_schema(), {} if default_operation == "replace" else tree, elements, default_operation, ""
+        load_schema(profile), {} if default_operation == "replace" else tree, elements, default_operation, ""
     )
 
 
@@ -65,8 +84,13 @@ def _edit_children(schema: YangNode, old: Tree, elements: Sequence[etree._Elemen
     return {
         name: value
         for name, value in tree.items()
-        if value or (value is not None and schema.children[name].kind not in _LISTS)
+        if value or (value is not None and _get_child(schema, name).kind not in _LISTS)
     }
+
+
+def _get_child(schema: YangNode, name: str) -> YangNode:
+    """The tree can hold nodes of another release, from before the version was changed."""
+    return schema.children.get(name) or schema.missing[name]
 
 
 def _find_child(schema: YangNode, element: etree._Element, path: str) -> str:
@@ -83,7 +107,7 @@ def _select_case(schema: YangNode, tree: Tree, name: str, written: dict[str, Yan
         raise RpcFailure("unknown-element", "two cases of one choice", path=path)
     written[name] = node
     for sibling in tree:
-        if node.excludes(schema.children[sibling]):
+        if node.excludes(_get_child(schema, sibling)):
             tree[sibling] = None
 
 

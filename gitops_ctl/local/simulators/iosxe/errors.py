@@ -1,6 +1,9 @@
 """The `rpc-error` of the simulated switch."""
 
+from typing import Final
 from xml.sax.saxutils import escape
+
+REFUSED: Final = "inconsistent value: Device refused one or more commands"
 
 
 class RpcFailure(Exception):
@@ -20,3 +23,10 @@ class RpcFailure(Exception):
             f"<error-severity>error</error-severity>{path}<error-message>{escape(str(self))}</error-message>{info}"
             "</rpc-error>"
         )
+
+
+def build_refusal(command: str, response: str, *, tag: str = "invalid-value", message: str = REFUSED) -> RpcFailure:
+    """Return the error for a command that IOS did not take."""
+    detail = f"<bad-command>{escape(command)}</bad-command><parser-response>{escape(response)}</parser-response>"
+    info = f'<detail xmlns="http://cisco.com/yang/cisco-ia"><bad-cli>{detail}</bad-cli></detail>' if command else ""
+    return RpcFailure(tag, message, info=info)

@@ -2,9 +2,8 @@
 
 from dataclasses import dataclass
 from ipaddress import IPv4Address
-from typing import Any
 
-from gitops_ctl.local.simulators.iosxe.datastore import Tree
+from gitops_ctl.local.simulators.iosxe.datastore import Tree, get_node
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,26 +23,26 @@ class ManagementPath:
 
     def is_open(self, native: Tree) -> bool:
         """Return True if the interface is up with its address, and no ACL or vty setting keeps SSH out."""
-        interface = _get(native, "interface", self.interface_type, (self.interface_name,))
-        if _get(interface, "ip", "address", "primary", "address") != self.address or "shutdown" in interface:
+        interface = get_node(native, "interface", self.interface_type, (self.interface_name,))
+        if get_node(interface, "ip", "address", "primary", "address") != self.address or "shutdown" in interface:
             return False
-        if not self._permits(native, _get(interface, "ip", "access-group", "in", "acl", "acl-name")):
+        if not self._permits(native, get_node(interface, "ip", "access-group", "in", "acl", "acl-name")):
             return False
-        lines = _get(native, "line", "vty")
+        lines = get_node(native, "line", "vty")
         return not lines or any(self._accepts_ssh(native, line) for line in lines.values())
 
     def _accepts_ssh(self, native: Tree, line: Tree) -> bool:
-        transport = _get(line, "transport", "input") or {}
+        transport = get_node(line, "transport", "input") or {}
         if "none" in transport or ("ssh",) not in transport.get("input", [("ssh",)]):
             return False
         # The model spells the list with three c.
-        return self._permits(native, _get(line, "access-class", "acccess-list", ("in",), "access-list"))
+        return self._permits(native, get_node(line, "access-class", "acccess-list", ("in",), "access-list"))
 
     def _permits(self, native: Tree, name: str | None) -> bool:
         """The first rule that matches decides. As in IOS, an ACL that is undefined or empty permits everything."""
-        acls = _get(native, "ip", "access-list")
-        acl = _get(acls, "standard", (name,)) or _get(acls, "extended", (name,))
-        entries = sorted((_get(acl, "access-list-seq-rule") or {}).values(), key=lambda rule: int(rule["sequence"]))
+        acls = get_node(native, "ip", "access-list")
+        acl = get_node(acls, "standard", (name,)) or get_node(acls, "extended", (name,))
+        entries = sorted((get_node(acl, "access-list-seq-rule") or {}).values(), key=lambda rule: int(rule["sequence"]))
         rules = [rule for entry in entries if (rule := _read_rule(entry))]
         return next((rule.get("action") == "permit" for rule in rules if self._matches(rule)), not rules)
 
@@ -72,9 +71,3 @@ def _covers(network: str | None, wildcard: str | None, address: str) -> bool:
         return not (int(IPv4Address(network)) ^ int(IPv4Address(address))) & ~int(IPv4Address(wildcard or 0))
     except ValueError:
         return False
-
-
-def _get(tree: Any, *path: object) -> Any:
-    for step in path:
-        tree = None if tree is None else tree.get(step)
-    return tree

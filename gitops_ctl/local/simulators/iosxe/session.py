@@ -1,16 +1,18 @@
 """One NETCONF session with a simulated switch."""
 
+import asyncio
 from collections.abc import Callable
 from typing import Final
-from xml.sax.saxutils import escape, quoteattr
+from xml.sax.saxutils import quoteattr
 
 from lxml import etree
 
 from gitops_ctl.device.netconf.editor import CISCO_IA, CLI_RPC
 from gitops_ctl.device.netconf.reply import BASE, parse_xml
+from gitops_ctl.iosxe.mapping.profile import PLATFORM_MODULES
 from gitops_ctl.local.simulators.iosxe import models
 from gitops_ctl.local.simulators.iosxe.datastore import NETCONF, apply_edit, render_xml
-from gitops_ctl.local.simulators.iosxe.errors import RpcFailure
+from gitops_ctl.local.simulators.iosxe.errors import RpcFailure, build_refusal
 from gitops_ctl.local.simulators.iosxe.framing import Wire
 from gitops_ctl.local.simulators.iosxe.netconf import OPERATIONAL_MODULES
 from gitops_ctl.local.simulators.iosxe.subtree import apply_filter
@@ -29,6 +31,7 @@ class SwitchSession:
         self._wire = wire
         self._id = switch.open_session(disconnect)
         self._stays_open = False
+        self._work_s = 0.0
         self._handlers: dict[str, Callable[[Datastores, etree._Element], str]] = {
             f"{BASE}get": self._get,
             f"{BASE}get-config": self._get_config,
@@ -41,6 +44,7 @@ class SwitchSession:
             f"{BASE}discard-changes": self._discard_changes,
             f"{BASE}close-session": self._close_session,
             f"{{{CISCO_IA}}}is-syncing": self._is_syncing,
+            f"{{{CISCO_IA}}}sync-from": self._sync_from,
             f"{{{CISCO_IA}}}save-config": self._save_config,
             f"{{{CLI_RPC}}}config-ios-cli-rpc": self._enter_cli,
         }
@@ -50,7 +54,7 @@ class SwitchSession:
         try:
             is_open = self._exchange_hellos()
             while is_open and (message := self._wire.receive()) is not None:
-                is_open = self._respond(parse_xml(message.decode()))
+                is_open = self._respond(parse_xml(message.decode()), takes_time=True)
         finally:
             if not self._stays_open:
                 self._switch.end_session(self._id)
@@ -65,6 +69,10 @@ class SwitchSession:
             *(f"urn:ietf:params:netconf:capability:{name}" for name in own),
             f"{CISCO_IA}?module=cisco-ia",
             *(f"{models.CISCO}{name}?module=Cisco-IOS-XE-{name}" for name in ("native", *OPERATIONAL_MODULES)),
+            *(
+                f"http://openconfig.net/yang/{name}?module={name}"
+                for name in PLATFORM_MODULES.get(self._switch.platform, ())[:1]
+            ),
         ]
         listed = "".join(f"<capability>{capability}</capability>" for capability in capabilities)
         hello = (
@@ -75,8 +83,8 @@ class SwitchSession:
         self._wire.chunked = _BASE_11.encode() in (theirs or b"")
         return theirs is not None
 
-    def _respond(self, rpc: etree._Element) -> bool:
-        """Answer one request; returns False if the session ends."""
+    def _respond(self, rpc: etree._Element, *, takes_time: bool = False) -> bool:
+        """Answer one request; returns False if the session ends. Only a session with its own thread can take time."""
         name = etree.QName(rpc[0]).localname
         self._switch.requests.append(name)
         fault = self._switch.take_fault(name)
@@ -84,6 +92,9 @@ class SwitchSession:
         if kind == "silent":
             return True
         content = _OK if kind in ("ignore", "drop-before") else self._execute(rpc[0], fault)
+        if takes_time and self._work_s:
+            asyncio.run(self._switch.clock.sleep(self._work_s))
+        self._work_s = 0.0
         if fault and kind in ("drop-before", "drop-after"):
             self._stays_open = fault.keeps_session
             return False
@@ -96,12 +107,17 @@ class SwitchSession:
 
     def _execute(self, request: etree._Element, fault: Fault | None) -> str:
         if fault is not None and fault.kind == "refuse":
-            return _build_rejection(fault).to_xml()
+            return build_refusal(
+                fault.bad_command, fault.parser_response, tag=fault.tag, message=fault.message
+            ).to_xml()
         if request.tag not in self._handlers:
             return RpcFailure("operation-not-supported", "the switch has no such operation").to_xml()
         try:
             with self._switch.access() as datastores:
-                return self._handlers[request.tag](datastores, request)
+                _check_sync(datastores, request)
+                content = self._handlers[request.tag](datastores, request)
+                self._work_s, datastores.work_s = datastores.work_s, 0.0
+                return content
         except RpcFailure as failure:
             return failure.to_xml()
 
@@ -122,7 +138,10 @@ class SwitchSession:
         subtree = request.find(f"{BASE}filter")
         roots = None if subtree is None else {etree.QName(element).localname for element in subtree}
         now = self._switch.clock.wall().timestamp()
-        device = self._switch.operational | {"runningConfig": datastores.running, "startupConfig": datastores.startup}
+        device = self._switch.operational | {
+            "runningConfig": datastores.show_ios(),
+            "startupConfig": datastores.startup,
+        }
         trees = apply_filter(models.build_operational_data(device, now=now, roots=roots), subtree)
         state = "".join(etree.tostring(tree, encoding="unicode") for tree in trees)
         return f"<data>{render_xml(datastores.running, None if subtree is None else list(subtree))}{state}</data>"
@@ -138,7 +157,9 @@ class SwitchSession:
             raise RpcFailure("operation-failed", "running is not writable")
         datastores.check_unlocked(target, self._id)
         operation = request.findtext(f"{BASE}default-operation") or "merge"
-        tree = apply_edit(datastores.get(target), request.findall("{*}config/*"), operation)
+        tree = apply_edit(
+            datastores.get(target), request.findall("{*}config/*"), operation, profile=self._switch.profile
+        )
         if request.findtext(f"{BASE}test-option") != "test-only":
             datastores.put(target, tree, self._id)
         return _OK
@@ -180,11 +201,17 @@ class SwitchSession:
         datastores.end_session(self._id)
         return _OK
 
-    def _is_syncing(self, _datastores: Datastores, _request: etree._Element) -> str:
-        return f'<syncing xmlns="{CISCO_IA}">{str(self._switch.is_syncing).lower()}</syncing>'
+    def _is_syncing(self, datastores: Datastores, _request: etree._Element) -> str:
+        flags = datastores.describe_sync()
+        flags["syncing"] |= self._switch.is_syncing
+        return "".join(f'<{name} xmlns="{CISCO_IA}">{str(flag).lower()}</{name}>' for name, flag in flags.items())
+
+    def _sync_from(self, datastores: Datastores, _request: etree._Element) -> str:
+        datastores.set_running(datastores.running)
+        return f'<result xmlns="{CISCO_IA}">Sync started</result>'
 
     def _save_config(self, datastores: Datastores, _request: etree._Element) -> str:
-        datastores.startup = datastores.running
+        datastores.startup = datastores.show_ios()
         return f'<result xmlns="{CISCO_IA}">Save running-config successful</result>'
 
     def _enter_cli(self, datastores: Datastores, request: etree._Element) -> str:
@@ -197,8 +224,11 @@ class SwitchSession:
         return f'<result xmlns="{CLI_RPC}">RPC request successful</result>'
 
 
-def _build_rejection(fault: Fault) -> RpcFailure:
-    command = f"<bad-command>{escape(fault.bad_command)}</bad-command>"
-    response = f"<parser-response>{escape(fault.parser_response)}</parser-response>"
-    info = f'<detail xmlns="{CISCO_IA}"><bad-cli>{command}{response}</bad-cli></detail>' if fault.bad_command else ""
-    return RpcFailure(fault.tag, fault.message, info=info)
+def _check_sync(datastores: Datastores, request: etree._Element) -> None:
+    if datastores.is_syncing() and request.tag == f"{BASE}lock":
+        # https://github.com/CiscoDevNet/terraform-provider-iosxe/issues/201
+        message = "the configuration database is locked by session 18 yang_mgmt_infra"
+        raise RpcFailure("lock-denied", message, info="<session-id>18</session-id>")
+    if datastores.is_syncing() and request.tag in (f"{BASE}edit-config", f"{BASE}commit"):
+        # netconf_yang/ny_base.py of https://github.com/sapcc/asr1k-neutron-l3
+        raise RpcFailure("resource-denied", "resource denied: Sync is in progress")

@@ -2,6 +2,7 @@
 
 `server.SwitchServer` serves it over SSH. It knows the YANG nodes of the mapping tables, but no `must` rules or
 references between nodes, and it has no command parser: CLI blocks are kept as text.
+docs/reference/device-behaviors.md lists what it does like a real device.
 """
 
 import threading
@@ -9,14 +10,16 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from copy import deepcopy
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, Literal
 
 from lxml import etree
 
 from gitops_ctl.core.clock import Clock, SystemClock
-from gitops_ctl.local.simulators.iosxe.datastore import Tree, apply_edit, load_schema, render_xml
-from gitops_ctl.local.simulators.iosxe.errors import RpcFailure
+from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.local.simulators.iosxe.datastore import Tree, apply_edit, get_node, load_schema, render_xml
+from gitops_ctl.local.simulators.iosxe.errors import REFUSED, RpcFailure
+from gitops_ctl.local.simulators.iosxe.ios import IosState, check_commands, estimate_seconds, starts_sync
 from gitops_ctl.local.simulators.iosxe.management import ManagementPath
 from gitops_ctl.local.simulators.iosxe.state import new_device
 
@@ -27,6 +30,8 @@ SESSION_BOUND_COMMIT: Final = ("candidate:1.0", "confirmed-commit:1.0")
 CANDIDATE_WITHOUT_TIMER: Final = ("candidate:1.0", "writable-running:1.0")
 """As in the hellos that Cisco publishes for the Catalyst 9000 and 8000V."""
 WRITABLE_RUNNING: Final = ("writable-running:1.0",)
+FULL_SYNC_S: Final = 2.0
+_PART_NUMBERS: Final = {"C8000V": "C8000V", "ISR": "ISR4451-X/K9"}
 
 
 @dataclass(slots=True)
@@ -44,7 +49,7 @@ class Fault:
     times: int = 1
     """Negative for every time."""
     tag: str = "invalid-value"
-    message: str = "inconsistent value: Device refused one or more commands"
+    message: str = REFUSED
     bad_command: str = ""
     parser_response: str = ""
     keeps_session: bool = False
@@ -54,13 +59,22 @@ class Fault:
 @dataclass(slots=True)
 class _PendingCommit:
     backup: Tree
+    ios: IosState
     deadline_s: float
     session_id: int
     persist_id: str | None
 
 
 class Datastores:
-    """Running, candidate and startup with their locks and the confirmed commit (RFC 6241, 7.5, 8.3 and 8.4)."""
+    """Running, candidate and startup with their locks and the confirmed commit (RFC 6241, 7.5, 8.3 and 8.4).
+
+    Running holds what was sent until the device syncs it from IOS. That waits for every lock and for a clean candidate
+    (the grouping sync-status of cisco-ia.yang).
+
+    Attributes:
+        rewrites_at_once: running shows the form of IOS right after each change.
+        work_s: the time that the changes since the last reply have taken.
+    """
 
     def __init__(self, initial: Tree, clock: Clock) -> None:
         self.running = self.startup = initial
@@ -68,6 +82,12 @@ class Datastores:
         self.pending: _PendingCommit | None = None
         self._uncommitted: Tree | None = None
         self._clock = clock
+        self.ios = IosState()
+        self.rewrites_at_once = False
+        self.work_s = 0.0
+        self._is_stale = False
+        self._pending_sync_s = 0.0
+        self._syncs_until_s = 0.0
 
     def get(self, name: str) -> Tree:
         if name == "candidate" and self._uncommitted is not None:
@@ -79,7 +99,50 @@ class Datastores:
         if name == "candidate":
             self._uncommitted = tree
         else:
-            self.running = tree
+            self._send_commands(tree)
+
+    def set_running(self, tree: Tree, *, sync_s: float = 0.0) -> None:
+        """Change running without any check. The sync that follows keeps the device busy for `sync_s`."""
+        self.ios = self.ios.enter(self.running, tree)
+        self.running, self._is_stale = tree, True
+        self._pending_sync_s = max(self._pending_sync_s, sync_s)
+        if self.rewrites_at_once:
+            self._copy_from_ios()
+
+    def _send_commands(self, tree: Tree) -> None:
+        check_commands(self.running, tree)
+        self.work_s += estimate_seconds(self.running, tree)
+        self.set_running(tree, sync_s=FULL_SYNC_S if starts_sync(self.running, tree) else 0.0)
+
+    def _copy_from_ios(self) -> None:
+        self.running, self._is_stale = self.ios.show(self.running), False
+        self.ios = replace(self.ios, lost_addresses=())
+
+    def run_sync(self) -> None:
+        if self.locks or self._uncommitted is not None:
+            return
+        if self._is_stale:
+            self._copy_from_ios()
+        if self._pending_sync_s:
+            self._syncs_until_s, self._pending_sync_s = self._clock.boot_s() + self._pending_sync_s, 0.0
+
+    def is_syncing(self) -> bool:
+        return self._clock.boot_s() < self._syncs_until_s
+
+    def describe_sync(self) -> dict[str, bool]:
+        """Return the leaves of the reply to `is-syncing`."""
+        is_waiting = self._pending_sync_s > 0
+        return {
+            "syncing": self.is_syncing(),
+            "syncs-pending": is_waiting,
+            "running-datastore-locked": is_waiting and "running" in self.locks,
+            "candidate-datastore-locked": is_waiting and "candidate" in self.locks,
+            "candidate-datastore-dirty": is_waiting and self._uncommitted is not None,
+        }
+
+    def show_ios(self) -> Tree:
+        """Return the configuration that IOS has, which is what it saves."""
+        return self.ios.show(self.running) if self._is_stale else self.running
 
     def check_unlocked(self, name: str, session_id: int) -> None:
         if self.locks.get(name, session_id) != session_id:
@@ -111,10 +174,11 @@ class Datastores:
         self._check_pending(session_id, persist_id)
         self.check_unlocked("running", session_id)
         self.check_unlocked("candidate", session_id)
-        backup = self.pending.backup if self.pending else self.running
-        self.running, self._uncommitted, self.pending = self.get("candidate"), None, None
+        backup, ios = (self.pending.backup, self.pending.ios) if self.pending else (self.running, self.ios)
+        self._send_commands(self.get("candidate"))
+        self._uncommitted, self.pending = None, None
         if timeout_s is not None:
-            self.pending = _PendingCommit(backup, self._clock.boot_s() + timeout_s, session_id, persist)
+            self.pending = _PendingCommit(backup, ios, self._clock.boot_s() + timeout_s, session_id, persist)
 
     def cancel_commit(self, session_id: int, persist_id: str | None) -> None:
         if self.pending is None:
@@ -140,13 +204,14 @@ class Datastores:
 
     def _roll_back(self) -> None:
         assert self.pending is not None
+        self.ios, self._is_stale = replace(self.ios, lost_addresses=self.pending.ios.lost_addresses), True
         self.running, self._uncommitted, self.pending = self.pending.backup, None, None
 
 
 class SimulatedSwitch:
     """One switch. Its methods may be called from any thread; its timer follows `clock` and needs no task."""
 
-    def __init__(
+    def __init__(  # noqa: PLR0913  each is a property of the device
         self,
         name: str,
         *,
@@ -154,13 +219,24 @@ class SimulatedSwitch:
         capabilities: tuple[str, ...] = CONFIRMED_COMMIT,
         management: ManagementPath | None = ManagementPath(),
         clock: Clock | None = None,
+        release: str = "17.18",
+        platform: str = "C9000",
     ) -> None:
-        """The switch starts with a version, its hostname and the management interface, if it has one."""
+        """The switch starts with its release, its hostname and the management interface, if it has one.
+
+        With an empty `platform` it announces none, and takes the nodes of all platforms.
+        """
         self.name = name
+        self.platform = platform
         self.capabilities = capabilities
         self.management = management
         self.clock = clock or SystemClock()
-        self.operational = new_device(serial) | {"iox": None}
+        device = new_device(serial)
+        if not device["running"].startswith(f"{release}."):
+            device = new_device(
+                serial, version=".".join([*(part.zfill(2) for part in release.split(".")[:2]), "01.0.1.1"])
+            )
+        self.operational = device | {"iox": None, "platform": _PART_NUMBERS.get(platform, device["platform"])}
         """The state behind `<get>`; see `state.new_device`."""
         self.is_syncing = False
         self.refuses_running_lock = False
@@ -174,7 +250,7 @@ class SimulatedSwitch:
         self._last_session_id = 0
         self._mutex = threading.Condition()
         self._datastores = Datastores({}, self.clock)
-        self.edit(f"<version>17.18</version><hostname>{name}</hostname>{management.to_xml() if management else ''}")
+        self.edit(f"<version>{release}</version><hostname>{name}</hostname>{management.to_xml() if management else ''}")
         self._datastores.startup = self._datastores.running
 
     @contextmanager
@@ -182,7 +258,9 @@ class SimulatedSwitch:
         """Yield the datastores as they are now, to one thread at a time."""
         with self._mutex:
             self._datastores.run_timer()
+            self._datastores.run_sync()
             yield self._datastores
+            self._datastores.run_sync()
 
     def read(self, subtree: etree._Element | None = None, *, source: str = "running") -> etree._Element | None:
         """Return `<native>` of a datastore, or the part that a subtree filter selects."""
@@ -190,16 +268,22 @@ class SimulatedSwitch:
             text = render_xml(datastores.get(source), None if subtree is None else [subtree])
         return etree.fromstring(text) if text else None
 
-    def edit(self, native: etree._Element | str) -> None:
+    def edit(self, native: etree._Element | str, *, sync_s: float = 0.0) -> None:
         """Change running as a person at the console would, whatever the locks. Raises RpcFailure.
 
         `native` is the element of an edit-config, or as text also just its content, in which `nc:` is declared.
+        The sync that follows keeps the device busy for `sync_s`.
         """
         if isinstance(native, str):
             root = f'<native xmlns="{NATIVE}" xmlns:nc="{load_schema().namespace}">{native}</native>'
             native = etree.fromstring(native if native.lstrip().startswith("<native") else root)
         with self.access() as datastores:
-            datastores.running = apply_edit(datastores.running, [deepcopy(native)])
+            datastores.set_running(apply_edit(datastores.running, [deepcopy(native)]), sync_s=sync_s)
+
+    @property
+    def profile(self) -> Profile:
+        """The release is the `version` in running, so an edit of that leaf is an upgrade."""
+        return Profile(get_node(self._datastores.running, "native", "version") or "", self.platform)
 
     def inject(self, fault: Fault) -> None:
         with self._mutex:

@@ -6,9 +6,10 @@ import pytest
 from lxml import etree
 
 from gitops_ctl.core.errors import BlockedError, ReplyLost, Unavailable
-from gitops_ctl.device.netconf.client import NetconfClient, NetconfLimits, parse_ssh_endpoint
+from gitops_ctl.device.netconf.client import NetconfClient, NetconfLimits, NetconfRefused, parse_ssh_endpoint
 from gitops_ctl.device.netconf.editor import NetconfEditor
-from gitops_ctl.local.simulators.iosxe.switch import Fault, SimulatedSwitch
+from gitops_ctl.iosxe.mapping.profile import find_platform
+from gitops_ctl.local.simulators.iosxe.switch import FULL_SYNC_S, Fault, SimulatedSwitch
 from tests.support.iosxe.device import CISCO, list_vlans, native, vlan, vlans
 from tests.unit.iosxe.worker.transaction.test_device_contract import loopback
 
@@ -122,3 +123,99 @@ async def test_two_hundred_switches_need_no_thread_and_each_has_its_own_serial(s
     async with NetconfClient().session(endpoints[137]) as session:
         reply = await session.get(etree.Element(f"{{{CISCO}device-hardware-oper}}device-hardware-data"))
     assert reply.data[0].findtext(".//{*}serial-number") == "FOC137"
+
+
+def spanning_tree(*ids, content="<priority>0</priority>", operation="merge"):
+    entry = f'<vlan xmlns="{CISCO}spanning-tree" nc:operation="{operation}"><id>{{}}</id>{content}</vlan>'
+    return native(f"<spanning-tree>{''.join(map(entry.format, ids))}</spanning-tree>")
+
+
+async def commit(editor, *edits):
+    for edit in edits:
+        await editor.edit("candidate", edit)
+        await editor.commit()
+
+
+async def test_entries_take_time_and_are_merged_once_the_lock_is_gone(make_device):
+    device = make_device()
+    async with device.connect() as editor:
+        await editor.lock("candidate")
+        await commit(editor, spanning_tree(*range(1, 61)))
+        assert len(device.server.read().find("{*}spanning-tree")) == 60
+        await editor.unlock()
+    assert [key.text for key in device.server.read().iterfind(".//{*}vlan/{*}id")] == ["1-60"]
+    assert round(sum(device.clock.slept)) == 1
+
+
+async def test_only_the_removal_of_an_entry_without_a_setting_turns_spanning_tree_off(make_device):
+    device = make_device()
+    async with device.connect() as editor:
+        await editor.lock("candidate")
+        await commit(editor, spanning_tree(1), spanning_tree(2, content=""), spanning_tree(1, 2, operation="remove"))
+    with device.server.access() as datastores:
+        assert datastores.ios.without_spanning_tree == {2}
+
+
+async def test_a_tunnel_key_is_refused_until_the_mode_is_in_effect(make_device):
+    def tunnel(content):
+        return native(
+            f'<interface><Tunnel><name>5</name><tunnel xmlns="{CISCO}tunnel">{content}</tunnel></Tunnel></interface>'
+        )
+
+    mode, key = "<mode><gre-config><multipoint/></gre-config></mode>", "<key>7</key>"
+    device = make_device()
+    async with device.connect() as editor:
+        with pytest.raises(NetconfRefused):
+            await commit(editor, tunnel(mode + key))
+        await editor.discard_changes()
+        await commit(editor, tunnel(mode), tunnel(key))
+    assert device.server.read().findtext(".//{*}tunnel/{*}key") == "7"
+
+
+@pytest.mark.parametrize(("sent", "kept"), [("10.0.0.1", None), ("10.0.0.2", "10.0.0.2")])
+def test_a_change_of_vrf_drops_an_address_that_does_not_change(sent, kept):
+    switch = SimulatedSwitch("access-1", management=None)
+    for vrf, address in (("amber", "10.0.0.1"), ("teal", sent)):
+        primary = f"<primary><address>{address}</address><mask>255.0.0.0</mask></primary>"
+        switch.edit(loopback(f"<vrf><forwarding>{vrf}</forwarding></vrf><ip><address>{primary}</address></ip>"))
+    assert switch.read().findtext(".//{*}primary/{*}address") == kept
+
+
+async def test_a_sync_waits_for_a_clean_candidate_and_then_refuses_writes(make_device):
+    template = "<source><template><template-name><template-name>T</template-name></template-name></template></source>"
+    device = make_device()
+    async with device.connect() as editor:
+        await editor.edit("candidate", native(management(template)))
+        device.server.edit("<hostname>by-hand</hostname>", sync_s=1)
+        with device.server.access() as datastores:
+            flags = {name for name, is_set in datastores.describe_sync().items() if is_set}
+        assert flags == {"syncs-pending", "candidate-datastore-dirty"}
+        await editor.commit()
+        await device.clock.sleep(FULL_SYNC_S - 0.5)
+        with pytest.raises(NetconfRefused):
+            await editor.lock("running")
+        with pytest.raises(NetconfRefused):
+            await editor.edit("candidate", vlans(vlan(30)))
+        await device.clock.sleep(0.5)
+        await editor.lock("running")
+
+
+@pytest.mark.parametrize(("platform", "shown"), [("C9000", "true"), ("C8000V", None), ("ISR", None), ("", "true")])
+async def test_a_switch_announces_its_platform_and_has_its_defaults(server, platform, shown):
+    switch = SimulatedSwitch("access-1", platform=platform)
+    async with NetconfClient().session(server.add(switch)) as session:
+        assert find_platform(session.capabilities) == platform
+        await commit(NetconfEditor(session), native("<ip><routing-conf><routing>true</routing></routing-conf></ip>"))
+    assert switch.read().findtext(".//{*}routing") == shown
+
+
+async def test_a_switch_refuses_a_node_that_its_release_lacks(server):
+    trunk = f'<trunk xmlns="{CISCO}switch"><allowed><vlan-v2><except>5</except></vlan-v2></allowed></trunk>'
+    edit = management(f"<switchport-config><switchport>{trunk}</switchport></switchport-config>")
+    switch = SimulatedSwitch("access-1", release="17.12")
+    async with NetconfClient().session(server.add(switch)) as session:
+        with pytest.raises(NetconfRefused):
+            await commit(NetconfEditor(session), native(edit))
+        switch.edit("<version>17.15</version>")
+        await commit(NetconfEditor(session), native(edit))
+    assert switch.read().findtext(".//{*}vlans") == "1-4,6-4094"
