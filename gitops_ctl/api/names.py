@@ -37,6 +37,8 @@ ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-ch
 
 The value is the digest of the plan.
 """
+ANNOTATION_ALLOW_HALTED_CHANGE: Final = f"{CONFIG_GROUP}/allow-halted-change"
+"""On an IOSXEConfig: consent to write a change that failed on another device; the value is the digest of the halt."""
 
 ANNOTATION_CONFIRM_SWITCH: Final = f"{ICHOR_GROUP}/confirm-kube-proxy-switch"
 """On a TalosCluster: consent to a kube-proxy migration; the value is the target mode."""
@@ -97,6 +99,7 @@ CONSENT_ANNOTATIONS: Final = frozenset(
         ANNOTATION_DRAIN_WINDOW,
         ANNOTATION_ALLOW_MASS_REMOVAL,
         ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+        ANNOTATION_ALLOW_HALTED_CHANGE,
     }
 )
 """Annotations that carry a consent."""

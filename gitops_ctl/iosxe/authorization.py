@@ -8,19 +8,20 @@ from typing import Final
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
-from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.iosxe.cached import CachedConfig, digest_spec
-from gitops_ctl.iosxe.model import Declaration
+from gitops_ctl.iosxe.model import HALTED_CHANGE, Declaration
 from gitops_ctl.trust.attribution import declared as attribution
 from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, get_hold_message
 from gitops_ctl.trust.provenance import Provenance
 
 _SPEC: Final = "/spec"
+_HALT_CONSENT: Final = ("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE)
 
 
 class ConfigAuthorizer:
@@ -126,6 +127,9 @@ def _describe_document(document: Document, provenance: Provenance) -> Declaratio
                 void[consent] = f"{annotation} is not a plan digest"
         elif detail := provenance.get_void_reason(document.place, pointer):
             void[consent] = detail
+    is_halt_signed = provenance.get(document.place, format_pointer(_HALT_CONSENT)) is not None
+    if detail := provenance.get_void_reason(document.place, format_pointer(_HALT_CONSENT)):
+        void[HALTED_CHANGE] = detail
     return Declaration(
         file=document.file,
         # The operator vouched for the pinned root, so its content needs no signer.
@@ -134,5 +138,6 @@ def _describe_document(document: Document, provenance: Provenance) -> Declaratio
         keys=frozenset(get_object(document.tree, "spec", "source", "inline")),
         secrets=tuple(sorted({get_str(ref, "name") for ref in get_objects(document.tree, "spec", "secretRefs")})),
         consents=tuple(consents),
+        allowed_halt=get_str(document.tree, *_HALT_CONSENT) if is_halt_signed else "",
         void_consents=void,
     )

@@ -5,9 +5,17 @@ from typing import TypeVar
 
 from gitops_ctl.api.base import Model, parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
-from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_PROGRESSING,
+    REASON_SLOT_PENDING,
+    ApplyRecord,
+    Grant,
+    Outcome,
+    PublishedPlan,
+)
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary, summarize
 from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
@@ -40,6 +48,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
     key, status = NamespacedName.from_object(obj), get_object(obj, "status")
     uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
     plan = _parse_or_none(PublishedPlan, get_object(status, "plan"))
+    same = previous if previous and (previous.marked.uid, previous.state.generation) == (uid, generation) else None
     state = ConfigState(
         key=key,
         generation=generation,
@@ -47,22 +56,36 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         device=NamespacedName(key.namespace, get_str(obj, "spec", "deviceRef", "name")),
         drift_policy=get_str(obj, "spec", "driftPolicy"),
         keys=frozenset(get_object(obj, "spec", "source", "inline")),
+        content=same.state.content if same else _digest_content(obj),
         plan=plan if plan is not None and plan.generation == generation else None,
         outcome=_read_outcome(status, generation),
         grant=_parse_or_none(Grant, get_object(status, "grant")),
         failed_write=_read_failed_write(status),
+        failed_commits=frozenset(
+            get_str(write, "commit") for write in get_objects(status, "history") if _is_failure(write)
+        ),
         is_writing=bool(get_str(status, "attempt")),
+        wants_slot=_wants_slot(status, generation),
         is_checked_since_grant=_is_checked_since_grant(status),
     )
-    is_same_spec = previous is not None and (previous.marked.uid, previous.state.generation) == (uid, generation)
-    spec_digest = previous.spec_digest if previous is not None and is_same_spec else digest_spec(obj)
     return CachedConfig(
         state,
         OwnedObject(uid, parse_owner(obj)),
-        spec_digest,
+        same.spec_digest if same else digest_spec(obj),
         get_str(status, "phase", default="Pending"),
         summarize(obj),
     )
+
+
+def _digest_content(obj: JsonObject) -> str:
+    spec = get_object(obj, "spec")
+    return digest([spec.get(name) or None for name in ("source", "cli", "secretRefs")])
+
+
+def _wants_slot(status: JsonObject, generation: int) -> bool:
+    ready = get_condition(status, "Ready") or EMPTY
+    is_current = get_int(ready, "observedGeneration") == generation
+    return is_current and get_str(ready, "reason") in (REASON_SLOT_PENDING, REASON_PROGRESSING)
 
 
 def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
@@ -78,7 +101,11 @@ def _read_outcome(status: JsonObject, generation: int) -> Outcome | None:
 
 def _read_failed_write(status: JsonObject) -> ApplyRecord | None:
     last = next(iter(get_objects(status, "history")), EMPTY)
-    return _parse_or_none(ApplyRecord, last) if get_str(last, "result") in ("Failed", "RolledBack") else None
+    return _parse_or_none(ApplyRecord, last) if _is_failure(last) else None
+
+
+def _is_failure(write: JsonObject) -> bool:
+    return get_str(write, "result") in ("Failed", "RolledBack")
 
 
 def _is_checked_since_grant(status: JsonObject) -> bool:

@@ -13,6 +13,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.iosxe.cached import CachedConfig, trim_config
 from gitops_ctl.iosxe.dependencies import ConfigDependencies
+from gitops_ctl.iosxe.plan.fleet import holds_slot
 from gitops_ctl.iosxe.reconciler import GrantReconciler
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
@@ -57,6 +58,14 @@ class ConfigController(ManagedController):
             return None
         configs = (config for key, config in self.informer.cache.items() if key.namespace == namespace)
         return frozenset(name for config in configs for name in _get_secrets(config))
+
+    def list_busy_devices(self) -> frozenset[NamespacedName] | None:
+        """Return the devices that rollouts count as unavailable, or None while the first list is outstanding."""
+        if self._is_started and not self.informer.settled.is_set():
+            return None
+        states = [config.state for _, config in self.informer.cache.items()]
+        reserved = self._reconciler.reserved if states else frozenset()
+        return reserved | {state.device for state in states if holds_slot(state)}
 
     def subscribe_to_secrets(self, callback: Callable[[str], None]) -> None:
         """Call `callback` with a namespace whenever `list_secrets` may have changed for it."""

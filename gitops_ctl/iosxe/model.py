@@ -8,12 +8,17 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config_status import ApplyRecord, Grant, GrantedConsent, Outcome, PublishedPlan
 from gitops_ctl.core.ids import NamespacedName
 
+HALTED_CHANGE: Final = "HaltedChange"
+"""The consent to go on after a halt. Only the manager reads it, so it is no `ConsentType`."""
+
 
 class GrantReason(enum.StrEnum):
     """Values of `status.grant.reason`."""
 
     CANARY = "Canary"
     ADMITTED = "Admitted"
+    REPAIR = "Repair"
+    RETRY = "Retry"
     NO_CHANGES = "NoChanges"
     COMPLETED = "Completed"
     RETRY_ALLOWED = "RetryAllowed"
@@ -34,8 +39,11 @@ class GrantReason(enum.StrEnum):
     PAUSED = "Paused"
 
 
-SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED})
-"""Reasons of a grant that counts against the budgets until the worker reports an outcome."""
+SLOT_REASONS: Final = frozenset({GrantReason.CANARY, GrantReason.ADMITTED, GrantReason.REPAIR, GrantReason.RETRY})
+"""Reasons of a grant that lets the worker change the device, and so counts against the budgets."""
+
+SETTLED_REASONS: Final = frozenset({GrantReason.COMPLETED, GrantReason.REPAIR})
+"""Reasons of a grant for a generation that the device has had."""
 
 WARNING_REASONS: Final = frozenset(
     {
@@ -59,9 +67,12 @@ class ConfigState:
     Attributes:
         created: creation timestamp; the older of two objects wins a conflict.
         keys: top-level keys of the configuration.
+        content: digest of the configuration, the CLI blocks and the Secret references.
         plan, outcome: None unless they are about the current generation.
         failed_write: the last write, of whichever generation, if it failed or rolled back.
+        failed_commits: of all writes in the history that failed or rolled back.
         is_writing: the worker has recorded an attempt, of whichever generation.
+        wants_slot: the worker is waiting for a slot, or is about to use one.
         is_checked_since_grant: the worker has read the device since the grant last changed state.
     """
 
@@ -71,17 +82,30 @@ class ConfigState:
     device: NamespacedName
     drift_policy: str
     keys: frozenset[str]
+    content: str | None = None
     plan: PublishedPlan | None = None
     outcome: Outcome | None = None
     grant: Grant | None = None
     failed_write: ApplyRecord | None = None
+    failed_commits: frozenset[str] = frozenset()
     is_writing: bool = False
+    wants_slot: bool = False
     is_checked_since_grant: bool = False
 
     @property
     def current_grant(self) -> Grant | None:
         """The stored grant, if it is about the current generation."""
         return self.grant if self.grant is not None and self.grant.generation == self.generation else None
+
+    @property
+    def is_settled(self) -> bool:
+        """True if the device has had the current generation."""
+        return self.outcome is not None and self.outcome.result in ("Applied", "Unchanged")
+
+    @property
+    def has_failed(self) -> bool:
+        """True if the current generation failed or rolled back."""
+        return self.outcome is not None and self.outcome.result in ("Failed", "RolledBack")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -94,7 +118,8 @@ class Declaration:
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
         keys, secrets: of the declared spec.
-        void_consents: consent type to the reason why the one in Git does not count.
+        allowed_halt: digest of the halt in spite of which a signed consent lets this object be written.
+        void_consents: consent type, or HALTED_CHANGE, to the reason why the one in Git does not count.
     """
 
     problem: str = ""
@@ -105,6 +130,7 @@ class Declaration:
     keys: frozenset[str] = frozenset()
     secrets: tuple[str, ...] = ()
     consents: tuple[GrantedConsent, ...] = ()
+    allowed_halt: str = ""
     void_consents: Mapping[str, str] = field(default_factory=dict)
 
 

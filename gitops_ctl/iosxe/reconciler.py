@@ -15,7 +15,7 @@ from gitops_ctl.iosxe.cached import CachedConfig
 from gitops_ctl.iosxe.dependencies import ConfigDependencies
 from gitops_ctl.iosxe.events import emit_grant_event
 from gitops_ctl.iosxe.model import SLOT_REASONS, DeviceState
-from gitops_ctl.iosxe.plan.fleet import FleetState, holds_slot, plan_grants
+from gitops_ctl.iosxe.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
@@ -45,11 +45,20 @@ class GrantReconciler:
         self._authorized_at_s = 0.0
         self._has_denials = False
         self._writing_since_s: dict[NamespacedName, float] = {}
+        self.reserved: frozenset[NamespacedName] = frozenset()
+        """The devices whose slots the last plan relies on. It is set before the grants are written."""
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Bring all grants up to date, and return the seconds until the next reconcile."""
         if not self._informer.cache:
             return None
+        try:
+            return await self._reconcile(key)
+        except Exception:
+            self.reserved = frozenset()  # a failure that lasts must not hold up rollouts
+            raise
+
+    async def _reconcile(self, key: NamespacedName) -> float:
         if not self._informer.usable or not self._deps.inventory.is_synced:
             return 1.0
         if not self._is_crd_checked:
@@ -67,7 +76,9 @@ class GrantReconciler:
         epoch, entries = self.authorizer.epoch, dict(self._informer.cache.entries())
         fleet = await self._read_fleet(entries, now_s)
         self._has_denials = any(declaration.problem for declaration in fleet.declarations.values())
-        if not await self._write_grants(key, plan_grants(fleet), entries, epoch):
+        grants = plan_grants(fleet)
+        self.reserved = list_reserved_devices(fleet, grants)
+        if not await self._write_grants(key, grants, entries, epoch):
             return _RETRY_S
         return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
 

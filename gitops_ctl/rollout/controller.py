@@ -26,7 +26,7 @@ from gitops_ctl.kube.runtime.events import Emit, discard_event
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
 from gitops_ctl.rollout.cached import CachedRollout, get_owning_rollout, list_source_secrets, trim_rollout
 from gitops_ctl.rollout.evaluate.git_authorization import GitAuthorizer, RevocationCheck
-from gitops_ctl.rollout.fleet_view import FleetSource, FleetView
+from gitops_ctl.rollout.fleet_view import FleetSource, FleetView, ListBusy
 from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.rollout.ledger.bootstrap import BoundPolicy, bind_policy
 from gitops_ctl.rollout.plan.frozen import FrozenRollout
@@ -51,6 +51,7 @@ class RolloutOptions:
         intervals: maximum times between reconciles.
         evidence_s: evidence updates within this time are coalesced into one reconcile.
         require_leader: raises if the manager lost leadership or a cisco-virtual-kubelet manager is the leader.
+        list_busy: see `ListBusy`.
         new_id: returns 32 new lowercase hex characters on each call.
     """
 
@@ -61,6 +62,7 @@ class RolloutOptions:
     evidence_s: float = 1.0
     emit: Emit = discard_event
     require_leader: Callable[[], None] = lambda: None
+    list_busy: ListBusy = frozenset
     new_id: Callable[[], str] = lambda: secrets.token_hex(16)
     timing: InformerTiming | None = None
     retry: RetryIntervals = field(default_factory=lambda: RetryIntervals(blocked_s=15.0))
@@ -90,14 +92,15 @@ class RolloutController(ManagedController):
         )
         builder = ControllerBuilder("iosxesoftwarerollout", client, workers=options.workers, intervals=options.retry)
         self.queue = builder.queue
-        self.fleet = FleetView(fleet_source, clock=client.clock, on_ready=self._enqueue_open)
+        self.fleet = FleetView(
+            fleet_source, clock=client.clock, on_ready=self._enqueue_open, list_busy=options.list_busy
+        )
         declared = DeclarationReader(client, revisions=revisions, read=read)
-        authorizer = GitAuthorizer(declared, withdrawn=withdrawn)
         self.reconciler = RolloutReconciler(
             RolloutDependencies(
                 steps=self._build_step_deps(),
                 planning=self._build_planning_deps(),
-                authorize=authorizer.authorize,
+                authorize=GitAuthorizer(declared, withdrawn=withdrawn).authorize,
                 emit=options.emit,
                 require_leader=options.require_leader,
                 intervals=options.intervals,

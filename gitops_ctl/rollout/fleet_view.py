@@ -5,7 +5,7 @@ so that ten thousand devices never block the event loop.
 """
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from typing import Final, Protocol
 
 from gitops_ctl.core.clock import Clock
@@ -25,6 +25,8 @@ MAX_INLINE: Final = 1000
 """With more unevaluated devices than this, a scan returns None and starts a background warm-up."""
 
 Enqueue = Callable[[NamespacedName], None]
+ListBusy = Callable[[], Collection[NamespacedName] | None]
+"""Returns the devices that configuration writes count against the budgets, or None until they are known."""
 
 
 class FleetSource(Protocol):
@@ -57,9 +59,12 @@ class FleetSource(Protocol):
 class FleetView:
     """Scans the fleet incrementally. Not thread-safe."""
 
-    def __init__(self, source: FleetSource, *, clock: Clock, on_ready: Callable[[], None]) -> None:
+    def __init__(
+        self, source: FleetSource, *, clock: Clock, on_ready: Callable[[], None], list_busy: ListBusy = frozenset
+    ) -> None:
         """`on_ready` is called when a scan that returned None can be repeated."""
         self._source, self._clock, self._on_ready = source, clock, on_ready
+        self._list_busy = list_busy
         self._scanner = FleetScanner()
         self._planned: dict[NamespacedName, tuple[VersionKey, tuple[Device, DeviceNode | None] | None]] = {}
         self._warmup: asyncio.Task[None] | None = None
@@ -68,9 +73,10 @@ class FleetView:
     def scan(self, policy: FleetPolicy, ages: EvidenceLimits | None = None) -> FleetScan | None:
         """Scan the fleet, or return None until it is synced and evaluated."""
         versions = self._refresh(policy, max_inline=MAX_INLINE, ignore_evidence=False)
-        if versions is None:
+        if versions is None or (busy := self._list_busy()) is None:
             return None
-        return self._scanner.scan(versions, self._source.read, policy=policy, now=self._clock.wall(), max_ages=ages)
+        now = self._clock.wall()
+        return self._scanner.scan(versions, self._source.read, policy=policy, now=now, max_ages=ages, busy=busy)
 
     def note_change(self) -> None:
         """Count a device change. After many, evaluate the fleet in advance so that planning does not wait."""

@@ -10,10 +10,12 @@ from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, POLICY_PATH
 from gitops_ctl.app.controllers import build_controllers, run_controllers
 from gitops_ctl.app.metrics import measure_configs
 from gitops_ctl.cli.commands.report import fetch_report_state, render_report
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.fleet.identity import mutation_lease_name
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.telemetry.metrics import Metrics
+from tests.support.api.documents import a_condition
 from tests.support.cluster.controllers import ADMIN, PLATFORM, people, policy_text, product  # noqa: F401  a fixture
 from tests.support.git.forks import forked_children
 from tests.support.iosxe.configs import DIGEST, a_config, a_plan, an_outcome
@@ -165,6 +167,41 @@ async def test_a_commit_goes_out_canary_first_and_stops_at_a_failure_across_a_re
         await site.until_grant(c, generation=2, reason="PlanPending")
         await site.report(c, plan=a_plan(2))
         await site.until_grant(c, state="Granted", reason="Canary", commit=second)
+
+
+async def test_a_halt_outlasts_its_cause_and_a_restart_until_a_consent_is_signed(site):
+    a, b, c = site.names
+    site.harness.commit(site.config_files(a, b, c))
+    async with site.running():
+        for name, reason in ((a, "Canary"), (b, "CanaryPending"), (c, "CanaryPending")):
+            await site.until_grant(name, reason="PlanPending")
+            await site.report(name, plan=a_plan())
+            await site.until_grant(name, reason=reason)
+        await site.report(a, outcome=an_outcome("RolledBack"))
+        halt = dict(await site.until_grant(c, reason="CommitFailed"))["halt"]
+        site.harness.push(site.config_files(a, vlan=20))
+        await site.until_grant(a, generation=2, reason="PlanPending")
+    consent = {"annotations": {"config.cisco.vk/allow-halted-change": halt["digest"]}}
+    await site.admin.patch_merge(site.path(b), {"metadata": consent})
+    await site.report(a, plan=a_plan(2), outcome=an_outcome("Applied", 2))
+    async with site.running():
+        await site.until_grant(a, reason="Completed", needsSlot=True)
+        for name in (b, c):
+            await site.until_grant(name, state="Halted", halt=halt)
+        site.harness.push(site.config_files(c, metadata=consent), by=ADMIN)
+        await site.until_grant(c, state="Granted", reason="Canary")
+        await site.until_grant(b, state="Halted")
+
+        await site.report(a, conditions=[a_condition(status="False", reason="SlotPending", observedGeneration=2)])
+        await site.report(c, outcome=an_outcome("Applied"))
+        assert not {"needsSlot", "halt"} & (await site.until_grant(b, reason="Admitted")).keys()
+        await site.until_grant(a, reason="Completed", needsSlot=True)
+        await site.report(b, outcome=an_outcome("Applied"))
+        await site.until_grant(a, reason="Repair")
+        rollouts = site.harness.rooms.domains.fleet.loaded.rollouts
+        await until(lambda: rollouts._options.list_busy() == {NamespacedName(site.namespace, a)})
+        await site.report(a, conditions=[a_condition(observedGeneration=2)])
+        await until(lambda: rollouts._options.list_busy() == set())
 
 
 async def test_only_git_gives_a_spec_a_secret_a_consent_or_an_opt_in_any_effect(site):

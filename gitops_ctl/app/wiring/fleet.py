@@ -66,11 +66,15 @@ def build_fleet(
         require=shared.require_leader,
         timing=shared.timing,
     )
-    return FleetControllers(topology, _build_rollouts(shared, topology, intervals), _build_configs(shared, topology))
+    configs = _build_configs(shared, topology)
+    return FleetControllers(topology, _build_rollouts(shared, topology, configs, intervals), configs)
 
 
 def _build_rollouts(
-    shared: SharedDependencies, topology: ManagedTopologyController, intervals: RolloutIntervals
+    shared: SharedDependencies,
+    topology: ManagedTopologyController,
+    configs: ConfigController,
+    intervals: RolloutIntervals,
 ) -> RolloutController:
     """Build the rollout controller, which shares the caches, policy and leadership of `topology`."""
     options = RolloutOptions(
@@ -79,6 +83,7 @@ def _build_rollouts(
         intervals=intervals,
         emit=shared.build_emitter("Roll"),
         require_leader=topology.require_writable,
+        list_busy=configs.list_busy_devices,
         timing=topology.timing,
     )
     return RolloutController(

@@ -13,6 +13,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.trust_policy import ConsentVerb, parse_consent
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_DRAIN,
+    ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
     ANNOTATION_ALLOW_NODE_DROP,
@@ -152,9 +153,8 @@ def mass_removal(digest: str, file: Path, *, name: str) -> int:
     DIGEST identifies the plan of the IOSXEConfig in FILE.
     """
     document = find_document(file, kind="IOSXEConfig", name=name)
-    return _consent_to_plan(
-        document, ANNOTATION_ALLOW_MASS_REMOVAL, digest, risk="removes many entries from the device"
-    )
+    risk = "removes many entries from the device"
+    return _consent_to_config(document, ANNOTATION_ALLOW_MASS_REMOVAL, digest, subject="plan", risk=risk)
 
 
 @consent.command("management-change")
@@ -168,19 +168,33 @@ def management_change(digest: str, file: Path, *, name: str) -> int:
     """
     document = find_document(file, kind="IOSXEConfig", name=name)
     risk = "changes management access; the device will not roll back if that cuts the connection"
-    return _consent_to_plan(document, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, digest, risk=risk)
+    return _consent_to_config(document, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, digest, subject="plan", risk=risk)
 
 
-def _consent_to_plan(document: DocumentLocation, annotation: str, digest: str, *, risk: str) -> int:
+@consent.command("halted-change")
+@click.argument("digest")
+@_FILE
+@_NAME
+def halted_change(digest: str, file: Path, *, name: str) -> int:
+    """Consent to writing a change that failed on another device.
+
+    DIGEST identifies the halt of the IOSXEConfig in FILE. If the write succeeds, the other halted devices follow.
+    """
+    document = find_document(file, kind="IOSXEConfig", name=name)
+    risk = "failed on another device; if it succeeds here, the other halted devices get it too"
+    return _consent_to_config(document, ANNOTATION_ALLOW_HALTED_CHANGE, digest, subject="halted change", risk=risk)
+
+
+def _consent_to_config(document: DocumentLocation, annotation: str, digest: str, *, subject: str, risk: str) -> int:
     if not re.fullmatch(patterns.DIGEST, digest):
         raise Refused(
-            f"{annotation} needs the digest of the plan: sha256: and 64 hex digits",
+            f"{annotation} needs the digest of the {subject}: sha256: and 64 hex digits",
             code=ErrorCode.ANNOTATION_INVALID,
             subject=str(document.file),
             hint=f"copy it from `gitops-ctl explain iosxeconfig/{document.id.name}`",
         )
     edits = build_annotation_edits(document, name=annotation, value=digest)
-    meaning = f"This consents to the plan {digest} of {document.id}, which {risk}."
+    meaning = f"This consents to the {subject} {digest} of {document.id}, which {risk}."
     return apply_edits(
         document, edits, meaning=meaning, unchanged_message=f"{document.id} already consents to {digest}"
     )

@@ -159,10 +159,10 @@ def _list_condition_waits(item: JsonObject) -> Iterator[Wait]:
             yield _build_wait(item, consent or build_cluster_step(text, "diff", name, namespace=namespace), cause=cause)
 
 
-def _list_config_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
+def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
     ready, grant = get_str(item, "ready"), get_object(item, "grant")
     if get_str(grant, "reason") == GrantReason.COMMIT_FAILED:
-        yield _build_wait(item)  # the device on which the commit failed has the steps
+        yield _build_wait(item, *_list_halt_steps(item, snapshot))
     elif consents := tuple(_list_config_consent_steps(item)):
         yield _build_wait(item, *consents)
     elif ready == DRIFTED:
@@ -173,6 +173,17 @@ def _list_config_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
         yield _build_wait(item, _build_retry_step(item, "iosxeconfig", text), is_failure=True)
     elif ready != "True":
         yield _build_wait(item)
+
+
+def _list_halt_steps(item: JsonObject, snapshot: Snapshot) -> Iterator[Step]:
+    """The device on which the commit failed has the steps, until its object is changed or deleted."""
+    halt = get_object(item, "grant", "halt")
+    namespace, _, name = get_str(halt, "config").partition("/")
+    failed = snapshot.get_summaries(resources.IOSXE_CONFIG).get((namespace, name), EMPTY)
+    if halt and get_str(failed, "grant", "commit") != get_str(halt, "commit"):
+        words = ("consent", "halted-change", get_str(halt, "digest"), FILE, "--name", get_str(item, "name"))
+        text = f"Commit a fix or a revert for this device. To allow the change as it is, write the consent, {_SIGN}:"
+        yield build_checkout_step(text, *words)
 
 
 def _list_config_consent_steps(item: JsonObject) -> Iterator[Step]:

@@ -4,7 +4,12 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_ALLOW_MASS_REMOVAL,
+    CONFIG_GROUP,
+)
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
@@ -14,7 +19,7 @@ from gitops_ctl.nac.model import ResolvedDevice
 
 _KIND: Final = "IOSXEConfig"
 _SETTINGS: Final = ("driftPolicy", "driftDetectInterval", "confirmTimeoutSeconds", "writeStartup")
-_CONSENTS: Final = (ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
+_CONSENTS: Final = (ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL)
 
 
 @dataclass(frozen=True, slots=True)

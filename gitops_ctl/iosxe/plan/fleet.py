@@ -2,34 +2,45 @@
 
 Objects whose spec was introduced by the same commit form a wave. One device of a wave goes first. Once it reports
 `Applied`, the others follow within the fleet policy's budgets, until one of them fails. An object that the Sync applies
-late simply joins its wave, so the planner never needs to know how many devices a commit changes.
+late simply joins its wave, so the planner never needs to know how many devices a commit changes. Repairs and retries
+need no canary, but take their slots from the same budgets.
 
 Everything is derived from the objects' status. The message of a waiting object does not name whichever device is being
 written to, because every step would then rewrite the status of all the others.
 """
 
 import shlex
-from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, field, replace
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, Halt, Outcome, PublishedPlan
 from gitops_ctl.core.conditions import format_list, truncate
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.fleet.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
-from gitops_ctl.iosxe.model import SLOT_REASONS, ConfigState, Declaration, DeviceState, GrantReason
+from gitops_ctl.iosxe.model import (
+    HALTED_CHANGE,
+    SETTLED_REASONS,
+    SLOT_REASONS,
+    ConfigState,
+    Declaration,
+    DeviceState,
+    GrantReason,
+)
 from gitops_ctl.iosxe.plan.budgets import Budgets
+from gitops_ctl.iosxe.plan.halts import Halts, build_halt
 
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
 
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
-_CONSENT_COMMANDS: Final[Mapping[ConsentType, str]] = {
+_CONSENT_COMMANDS: Final = {
     "MassRemoval": "mass-removal",
     "ManagementChange": "management-change",
+    HALTED_CHANGE: "halted-change",
 }
 
 
@@ -58,12 +69,17 @@ class _Decision(NamedTuple):
 
 @dataclass(slots=True)
 class _Wave:
-    """Progress of the objects of one commit."""
+    """Progress of the objects of one commit.
+
+    Attributes:
+        is_proven_after_halt: the commit succeeded on a device that an earlier commit left halted.
+        retried: the failed object to retry: the first that has a grant, or else the first.
+    """
 
     is_proven: bool = False
+    is_proven_after_halt: bool = False
     has_active_write: bool = False
-    failed: list[ConfigState] = field(default_factory=list)
-    has_retry_grant: bool = False
+    retried: ConfigState | None = None
 
 
 def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
@@ -71,10 +87,31 @@ def plan_grants(fleet: FleetState) -> dict[NamespacedName, Grant]:
     return _Planner(fleet).plan()
 
 
+def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Grant]) -> frozenset[NamespacedName]:
+    """Return the devices that rollouts have to count as unavailable until the next plan.
+
+    These are the devices that have a slot before or after `grants` are written. While a write waits, so are the
+    devices under upgrade: the slot that one of them frees is then offered to that write before the next upgrade.
+    """
+    reserved, is_waiting = set(), False
+    for config in fleet.configs:
+        if config.key in fleet.declarations:
+            stored = config.current_grant
+            reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
+            if not SLOT_REASONS.isdisjoint(reasons):
+                reserved.add(config.device)
+            elif config.wants_slot or reasons[-1:] in (
+                [GrantReason.BUDGET_EXHAUSTED],
+                [GrantReason.UPGRADE_IN_PROGRESS],
+            ):
+                is_waiting = True
+    return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
+
+
 def holds_slot(config: ConfigState) -> bool:
-    """Return True if the object's device is being written to, or has been granted a write that has no outcome yet."""
-    grant = config.current_grant
-    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and config.outcome is None)
+    """Return True if the object's device is being written to, or has been granted a write that is still to come."""
+    grant, is_due = config.current_grant, config.outcome is None or config.wants_slot
+    return config.is_writing or (grant is not None and grant.reason in SLOT_REASONS and is_due)
 
 
 class _Planner:
@@ -84,6 +121,7 @@ class _Planner:
         self._conflicts = _find_conflicts(self._configs, fleet.declarations)
         self._budgets = Budgets(fleet.policy)
         self._waves: dict[str | None, _Wave] = {}
+        self._halts = Halts(self._configs, self._list_failures())
         self._overdue_note = _describe_overdue(fleet.overdue)
 
     def plan(self) -> dict[NamespacedName, Grant]:
@@ -102,10 +140,10 @@ class _Planner:
                 decisions[config.key] = decision
             elif not is_frozen:
                 queued.append(config)
-            if config.is_writing or (holds_slot(config) and (decision is None or decision.reason in SLOT_REASONS)):
+            if holds_slot(config) if is_frozen else config.is_writing or _has_slot(decision):
                 self._occupy(config)
-        for config in sorted(queued, key=self._rank):
-            decisions[config.key] = self._admit(config)
+        for config in self._sort_queue(queued):
+            decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
         grants = (
             (config, self._build_grant(config, decisions[config.key]))
             for config in self._configs
@@ -125,7 +163,7 @@ class _Planner:
         if write is None or has_result or self._find_failed_commit(config) is None:
             return config
         outcome = Outcome(generation=config.generation, result=write.result, reason=write.reason, at=write.at)
-        return replace(config, outcome=outcome)
+        return replace(config, outcome=outcome, content=None)
 
     def _find_origin(self, config: ConfigState) -> tuple[str | None, str]:
         """Return the commit and signer of the live spec. A generation stays in the wave that it first joined."""
@@ -142,17 +180,26 @@ class _Planner:
     def _get_device(self, config: ConfigState) -> DeviceState:
         return self._fleet.devices.get(config.device, _UNKNOWN_DEVICE)
 
-    def _record_outcome(self, config: ConfigState) -> None:
+    def _find_outcome_commit(self, config: ConfigState) -> str | None:
+        """Return the commit that the object's outcome counts for."""
         commit = self._find_origin(config)[0] if config.drift_policy == "revert" else None
-        commit = commit or self._find_failed_commit(config)
+        return commit or self._find_failed_commit(config)
+
+    def _list_failures(self) -> Iterator[Halt]:
+        for config in self._configs:
+            if config.outcome is not None and config.has_failed and (commit := self._find_outcome_commit(config)):
+                yield build_halt(config, config.outcome, commit)
+
+    def _record_outcome(self, config: ConfigState) -> None:
+        commit = self._find_outcome_commit(config)
         if config.outcome is None or commit is None:
             return
         wave = self._waves.setdefault(commit, _Wave())
         if config.outcome.result == "Applied":
             wave.is_proven = True
-        elif config.outcome.result in ("Failed", "RolledBack"):
-            wave.failed.append(config)
-            wave.has_retry_grant |= _is_granted(config)
+            wave.is_proven_after_halt |= self._halts.was_halted(config, commit)
+        elif config.has_failed and (wave.retried is None or _is_granted(config) > _is_granted(wave.retried)):
+            wave.retried = config
 
     def _occupy(self, config: ConfigState) -> None:
         self._budgets.occupy(config.device, self._get_device(config).labels)
@@ -170,7 +217,10 @@ class _Planner:
             return problem
         if config.drift_policy != "revert":
             return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
-        return self._decide_by_outcome(config, declaration) or self._decide_by_plan(config, declaration)
+        if config.outcome is None:
+            return self._decide_by_plan(config, declaration)
+        decision = self._decide_by_outcome(config, config.outcome, declaration)
+        return self._decide_by_slot(config) if config.wants_slot and decision.state == "Granted" else decision
 
     def _check_declaration(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if declaration.is_outdated and self._find_origin(config)[0] is not None:
@@ -190,25 +240,42 @@ class _Planner:
             return _Decision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
         return None
 
-    def _decide_by_outcome(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
-        outcome, wave = config.outcome, self._get_wave(config)
-        consent = _describe_missing_consents(config, declaration)
-        if outcome is not None and outcome.result in ("Applied", "Unchanged"):
+    def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
+        wave, consent = self._get_wave(config), _describe_missing_consents(config, declaration)
+        if config.is_settled:
             return _Decision("Granted", GrantReason.COMPLETED, consent)
-        if outcome is not None and outcome.result == "Blocked":
+        if outcome.result == "Blocked":
             message = f"{outcome.reason}: {outcome.message}"
             return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, f"{consent}; {message}" if consent else message)
         # A failure can precede any grant (invalid data). If a whole wave fails that way, only one device may retry.
-        if outcome is not None and (_is_granted(config) or (not wave.has_retry_grant and wave.failed[0] is config)):
-            retry = f"to try again, run `gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"
-            return _Decision("Granted", GrantReason.RETRY_ALLOWED, consent or retry)
-        if outcome is None and config.plan is not None and config.plan.counts.total == 0:
-            return _Decision("Granted", GrantReason.NO_CHANGES)
-        if wave.failed:
-            return _Decision("Halted", GrantReason.COMMIT_FAILED, _describe_failure(wave.failed[0]))
-        return None
+        halt = self._find_halt(config, declaration)
+        if halt is None or _is_granted(config) or wave.retried is config:
+            return _Decision(
+                "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {_format_retry(config)}"
+            )
+        return self._describe_halt(halt, config, declaration)
+
+    def _find_halt(self, config: ConfigState, declaration: Declaration) -> Halt | None:
+        """Return the halt of the object's commit, unless a consent lets the object through."""
+        halt = self._halts.get(self._find_origin(config)[0])
+        return halt if halt is not None and halt.digest != declaration.allowed_halt else None
+
+    def _describe_halt(self, halt: Halt, config: ConfigState, declaration: Declaration) -> _Decision:
+        result = "rolled back" if halt.result == "RolledBack" else "failed"
+        retried = self._get_wave(config).retried
+        retry = f", or retry with {_format_retry(retried)}" if retried is not None else ""
+        message = (
+            f"IOSXEConfig {halt.config} {result} on this commit ({halt.reason}); commit a fix or a revert for this "
+            f"device too{retry}. To write it as it is, {_format_consent(HALTED_CHANGE, halt.digest, config, declaration)}"
+        )
+        return _Decision("Halted", GrantReason.COMMIT_FAILED, message)
 
     def _decide_by_plan(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.plan is not None and config.plan.counts.total == 0:
+            return _Decision("Granted", GrantReason.NO_CHANGES)
+        # The device that failed may always try again, for example after its object was created anew.
+        if (halt := self._find_halt(config, declaration)) is not None and halt.config != str(config.key):
+            return self._describe_halt(halt, config, declaration)
         if config.plan is None:
             hint = "" if self._fleet.policy is not None else "; workers are started once there is a valid fleet policy"
             return _Decision(
@@ -233,35 +300,75 @@ class _Planner:
             return _Decision("Waiting", GrantReason.NOT_STARTED, message)
         return None
 
+    def _is_proven(self, config: ConfigState) -> bool:
+        """Return True if the object needs no canary of its own."""
+        wave, commit = self._get_wave(config), self._find_origin(config)[0]
+        if self._halts.get(commit) is not None:
+            return False
+        return wave.is_proven_after_halt if self._halts.was_halted(config, commit) else wave.is_proven
+
+    def _sort_queue(self, queued: Sequence[ConfigState]) -> list[ConfigState]:
+        """Put canaries first, so that a long wave does not starve them.
+
+        Repairs and retries follow, the device that was written to longest ago first. One that has had a slot since
+        the waiting changes were queued comes after them, so neither kind of write can starve the other.
+        """
+        changes = sorted((config for config in queued if config.outcome is None), key=self._rank)
+        canaries = sum(not self._is_proven(config) for config in changes)
+        queued_at = min(map(self._get_since, changes[canaries:]), default="")
+        repairs = sorted((config for config in queued if config.outcome is not None), key=self._get_since)
+        early = sum(self._get_since(config) < queued_at for config in repairs)
+        return [*changes[:canaries], *repairs[:early], *changes[canaries:], *repairs[early:]]
+
+    def _get_since(self, config: ConfigState) -> str:
+        grant = config.current_grant
+        return grant.since if grant is not None and grant.since else to_rfc3339(self._fleet.now)
+
     def _rank(self, config: ConfigState) -> tuple[bool, bool, int]:
-        """Order the queue: canaries first, so that a long wave does not starve them; then the least critical devices."""
+        """Order changes: canaries, then the least critical devices."""
         policy, labels = self._fleet.policy, self._get_device(config).labels
         is_protected = policy is not None and bool(get_protection(policy, labels))
         risk_groups = len(get_risk_groups(policy, labels)) if policy is not None else 0
-        return self._get_wave(config).is_proven, is_protected, risk_groups
+        return self._is_proven(config), is_protected, risk_groups
 
     def _admit(self, config: ConfigState) -> _Decision:
-        wave, labels = self._get_wave(config), self._get_device(config).labels
-        if (wave.is_proven or not wave.has_active_write) and self._budgets.has_capacity(config.device, labels):
-            self._budgets.occupy(config.device, labels)
-            wave.has_active_write = True
-            if wave.is_proven:
-                return _Decision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
-            return _Decision(
-                "Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it"
-            )
-        if not wave.is_proven and wave.has_active_write:
+        wave, is_proven = self._get_wave(config), self._is_proven(config)
+        if not is_proven and wave.has_active_write:
             message = "waiting for the first device of this commit to succeed"
             return _Decision("Waiting", GrantReason.CANARY_PENDING, message + self._overdue_note)
+        if shortage := self._take_slot(config):
+            return _Decision("Waiting", GrantReason.BUDGET_EXHAUSTED, shortage)
+        wave.has_active_write = True
+        if is_proven:
+            return _Decision("Granted", GrantReason.ADMITTED, "the canary succeeded, and the budgets have capacity")
+        return _Decision("Granted", GrantReason.CANARY, "this device goes first; the others of its commit wait for it")
+
+    def _admit_again(self, config: ConfigState) -> _Decision:
+        """Admit a repair or a retry. Without a slot it stays Granted, so that the worker keeps asking."""
+        if shortage := self._take_slot(config):
+            return _Decision(
+                "Granted", GrantReason.COMPLETED if config.is_settled else GrantReason.RETRY_ALLOWED, shortage
+            )
+        return _Decision(
+            "Granted", GrantReason.REPAIR if config.is_settled else GrantReason.RETRY, "the budgets have capacity"
+        )
+
+    def _take_slot(self, config: ConfigState) -> str:
+        """Count the device in the budgets, or return why it has to wait."""
+        labels = self._get_device(config).labels
+        if self._budgets.has_capacity(config.device, labels):
+            self._budgets.occupy(config.device, labels)
+            return ""
         limits = self._budgets.describe_limits(labels)
-        message = f"waiting for other writes or upgrades to finish; the limits are {limits}"
-        return _Decision("Waiting", GrantReason.BUDGET_EXHAUSTED, message + self._overdue_note)
+        return f"waiting for other writes or upgrades to finish; the limits are {limits}{self._overdue_note}"
 
     def _build_grant(self, config: ConfigState, decision: _Decision) -> Grant:
         declaration, stored = self._fleet.declarations[config.key], config.current_grant
         commit, signer = self._find_origin(config)
         # `since` times a slot and a worker's silence, so it restarts when either begins.
         is_same_state = stored is not None and (stored.state, stored.reason) == (decision.state, decision.reason)
+        # A success keeps its halt only under a grant that says so; the next generation must not inherit it.
+        keeps_halt = not config.is_settled or decision.reason in SETTLED_REASONS
         return Grant(
             generation=config.generation,
             state=decision.state,
@@ -273,7 +380,13 @@ class _Planner:
             consents=declaration.consents,
             secrets=declaration.secrets,
             allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
+            needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
+            halt=self._halts.select(config, commit) if keeps_halt else None,
         )
+
+
+def _has_slot(decision: _Decision | None) -> bool:
+    return decision is not None and decision.reason in SLOT_REASONS
 
 
 def _is_granted(config: ConfigState) -> bool:
@@ -325,19 +438,18 @@ def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigS
         risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
     else:
         risk = "changes management access without a confirmed commit"
-    command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {plan.digest} {shlex.quote(declaration.file)}"
+    return f"the plan {risk}: {_format_consent(consent, plan.digest, config, declaration)}"
+
+
+def _format_consent(consent: str, digest: str, config: ConfigState, declaration: Declaration) -> str:
+    command = f"gitops-ctl consent {_CONSENT_COMMANDS[consent]} {digest} {shlex.quote(declaration.file)}"
     void = declaration.void_consents.get(consent)
     note = f" (the consent in Git does not count: {void})" if void else ""
-    return f"the plan {risk}: run `{command} --name {config.key.name}` and sign the change{note}"
+    return f"run `{command} --name {config.key.name}` and sign the change{note}"
 
 
-def _describe_failure(failed: ConfigState) -> str:
-    assert failed.outcome is not None
-    result = "rolled back" if failed.outcome.result == "RolledBack" else "failed"
-    return (
-        f"IOSXEConfig {failed.key} {result} on this commit ({failed.outcome.reason}); commit a fix or a revert, "
-        f"or retry it with `gitops-ctl reconcile iosxeconfig/{failed.key.name} -n {failed.key.namespace}`"
-    )
+def _format_retry(config: ConfigState) -> str:
+    return f"`gitops-ctl reconcile iosxeconfig/{config.key.name} -n {config.key.namespace}`"
 
 
 def _describe_overdue(overdue: Collection[NamespacedName]) -> str:

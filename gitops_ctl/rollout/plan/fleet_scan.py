@@ -4,7 +4,7 @@ One malformed device blocks all admissions, so the scan finds and names it in ad
 when it, its Node or the policy changes. Only the age of its evidence is checked on every scan.
 """
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from sys import intern
@@ -137,8 +137,9 @@ class FleetScanner:
         policy: FleetPolicy,
         now: datetime,
         max_ages: EvidenceLimits | None = None,
+        busy: Collection[NamespacedName] = (),
     ) -> FleetScan:
-        """Scan the cached fleet, reading only the devices that changed since the last scan."""
+        """Scan the cached fleet, reading only the devices that changed since the last scan. `busy` are unavailable."""
         self._set_policy(policy)
         limits = max_ages or EvidenceLimits(policy.health_freshness_s)
         fleet_cutoff = now - timedelta(seconds=limits.fleet_s)
@@ -155,7 +156,7 @@ class FleetScanner:
             self._entries[key] = entry
             health = entry.health
             if isinstance(health, MemberHealth):
-                health_time, available = health.health_time, entry.available
+                health_time, available = health.health_time, None if key in busy else entry.available
                 oldest = target_cutoff if health.device_uid in limits.targets else fleet_cutoff
                 member = (
                     entry.unavailable if available is None or health_time is None or health_time < oldest else available

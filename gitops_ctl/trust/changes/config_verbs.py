@@ -8,7 +8,12 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_ALLOW_MANAGEMENT_CHANGE, ANNOTATION_ALLOW_MASS_REMOVAL, CONFIG_GROUP
+from gitops_ctl.api.names import (
+    ANNOTATION_ALLOW_HALTED_CHANGE,
+    ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+    ANNOTATION_ALLOW_MASS_REMOVAL,
+    CONFIG_GROUP,
+)
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue
@@ -23,6 +28,7 @@ DIRECTORY_BOUND_VERBS: Final = frozenset({"enforce", "cli", "secret", "prune"})
 _CONSENTS: Final = (
     ("mass-removal", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_MASS_REMOVAL))),
     ("management-change", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_MANAGEMENT_CHANGE))),
+    ("consent", format_pointer(("metadata", "annotations", ANNOTATION_ALLOW_HALTED_CHANGE))),
 )
 _DRIFT_POLICY: Final = "/spec/driftPolicy"
 _DEVICE_REF: Final = "/spec/deviceRef"
@@ -76,4 +82,4 @@ def identify_secret_ref(ref: JsonValue, field: str = "pointer") -> bytes:
 CONFIG_VERBS: Final = KindVerbs(
     find_config_verbs, authorizes={verb: (SPEC,) for verb, _ in _CONSENTS}, fields=_CONSENTS
 )
-"""Both consents are about the spec, so provenance follows the spec too."""
+"""The consents are about the spec, so provenance follows the spec too."""

@@ -13,6 +13,7 @@ from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.fleet_view import ManagedFleet
+from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.kube.runtime.controller import RetryIntervals
 from gitops_ctl.managed_topology.controller import ManagedTopologyController
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
@@ -67,6 +68,7 @@ class RolloutHarness(DeviceHarness):
 
     Attributes:
         git: the repository.
+        busy: the devices that configuration writes have made unavailable; None while that is unknown.
     """
 
     def __init__(self) -> None:
@@ -76,6 +78,7 @@ class RolloutHarness(DeviceHarness):
         self.git = RolloutInGit(self.revisions, document())
         self.rollouts: RolloutController | None = None
         self.intervals = RolloutIntervals()
+        self.busy: set[NamespacedName] | None = set()
         self._ids = itertools.count(1)
         self._rolling: asyncio.Task[None] | None = None
 
@@ -108,6 +111,7 @@ class RolloutHarness(DeviceHarness):
                 intervals=self.intervals,
                 emit=self._tell,
                 require_leader=managed.require_writable,
+                list_busy=lambda: self.busy,
                 new_id=lambda: f"{next(self._ids):032x}",
                 retry=RetryIntervals(blocked_s=5.0, bug_s=5.0),
             ),

@@ -40,7 +40,7 @@ def live(policy="revert", grant=None, ready=None, *, is_reconciling=False, **sta
     return {**a_config(metadata={"namespace": "campus", "generation": 1}, driftPolicy=policy), "status": status}
 
 
-@pytest.mark.parametrize("consent", ["mass-removal", "management-change"])
+@pytest.mark.parametrize("consent", ["mass-removal", "management-change", "halted-change"])
 def test_a_consent_names_the_plan_and_changes_nothing_else(consent, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     file = Path("access-1.yaml")

@@ -55,6 +55,25 @@ def test_a_rollout_from_git_is_planned_approved_and_carried_out() -> None:
     with_rollout_harness(scenario)
 
 
+def test_a_rollout_waits_while_a_configuration_write_fills_the_budget_or_may_do_so() -> None:
+    async def scenario(harness: RolloutHarness) -> None:
+        await harness.start()
+        await harness.fleet("access-1", "access-2")
+        await harness.request()
+        await harness.reaches("AwaitingApproval")
+        harness.busy = None
+        await harness.approve()
+        await harness.clock.sleep(30)
+        harness.busy = {NamespacedName(NAMESPACE, "access-2")}
+        await harness.clock.sleep(30)
+        assert (await harness.status())["targets"][0]["phase"] == "Blocked"
+        assert not [call for call in harness.writes if call.body and b"acquisitionID" in call.body]
+        harness.busy = set()
+        await harness.reaches("Succeeded")
+
+    with_rollout_harness(scenario)
+
+
 def test_a_lock_that_a_former_manager_takes_after_the_end_is_released() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

@@ -45,8 +45,8 @@ def holding(*entries):
     return failing(a_sync(), "ObjectsHeld", held=held, counts={"held": len(held)})
 
 
-def config(state, reason, *, consents=(), **status):
-    grant = {"generation": 1, "state": state, "reason": reason, "consents": consents}
+def config(state, reason, *, consents=(), halt=None, **status):
+    grant = {"generation": 1, "state": state, "reason": reason, "consents": consents, "commit": COMMIT, "halt": halt}
     obj = a_config(metadata={"namespace": "team-a", "generation": 1})
     return failing(obj, "RolledBack", grant=grant, **status)
 
@@ -98,6 +98,10 @@ CASES = {
     "mass removal": (
         config("Waiting", "ConsentRequired", plan=a_plan(consentsNeeded=["MassRemoval"])),
         f"consent mass-removal {DIGEST} FILE --name access-1",
+    ),
+    "halt by a deleted object": (
+        config("Halted", "CommitFailed", halt={"digest": DIGEST, "commit": COMMIT, "config": "team-a/deleted"}),
+        f"consent halted-change {DIGEST} FILE --name access-1",
     ),
     "rollback despite a consent": (
         config(
@@ -155,7 +159,7 @@ def test_a_wait_shows_the_command_that_clears_it(obj, expected, tmp_path, monkey
     [
         a_sync(),
         failing(a_sync(), "DependencyNotReady"),
-        config("Halted", "CommitFailed"),
+        config("Halted", "CommitFailed", halt={"digest": DIGEST, "commit": COMMIT, "config": "team-a/access-1"}),
         planned(),
         with_status(a_proposal(), phase="Pending"),
     ],

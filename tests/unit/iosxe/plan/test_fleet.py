@@ -1,107 +1,11 @@
 """Which IOSXEConfig is granted a write: authority, conflicts, canary, budgets, stop on failure and consents."""
 
-from dataclasses import replace
-from datetime import UTC, datetime
-
 import pytest
 
-from gitops_ctl.api.cisco.iosxe_config_status import ChangeCounts, GrantedConsent, Outcome, PublishedPlan
-from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.fleet import names
-from gitops_ctl.iosxe.cached import trim_config
-from gitops_ctl.iosxe.model import ConfigState, Declaration, DeviceState
-from gitops_ctl.iosxe.plan.fleet import START_TIMEOUT, FleetState, plan_grants
-from tests.support.iosxe.configs import a_config, an_outcome
-from tests.support.managed_topology.objects import policy
-
-FIRST, SECOND = "1" * 40, "2" * 40
-DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
-ROLE = "operations.cisco.vk/role"
-VOICE = {
-    "name": "voice",
-    "selector": {"matchLabels": {ROLE: "voice"}},
-    "maxConcurrentTransfers": 1,
-    "maxUnavailable": 1,
-}
-
-
-def key(name):
-    return NamespacedName("campus", name)
-
-
-def a_policy(fleet=10, zone=10):
-    return policy(
-        globalMaxUnavailable=fleet,
-        domainMaxUnavailable={names.ZONE: zone},
-        requiredTopologyKeys=[names.REGION, names.ZONE, ROLE],
-        riskGroups=[VOICE],
-    )
-
-
-def a_plan(generation=1, changes=1, **members):
-    return PublishedPlan(generation=generation, digest=DIGEST, counts=ChangeCounts(create=changes), **members)
-
-
-class Fleet:
-    """Objects that keep the grants which the planner gives them, as the cluster does."""
-
-    def __init__(self, objects="", fleet_policy=None):
-        self.policy = fleet_policy or a_policy()
-        self.now = datetime(2026, 2, 1, tzinfo=UTC)
-        self.configs, self.declarations, self.devices, self.overdue = {}, {}, {}, []
-        self.writes = 0
-        for name in objects:
-            self.add(name)
-
-    def add(self, name, *, commit=FIRST, zone="north", role="access", device=None, **members):
-        labels = {names.MANAGED: "true", ROLE: role, **({names.ZONE: zone} if zone else {})}
-        self.devices.setdefault(key(device or name), DeviceState(labels=labels))
-        defaults = {"created": "2026-01-01T00:00:00Z", "drift_policy": "revert", "keys": frozenset({"vlan"})}
-        members = {**defaults, "plan": a_plan(), **members}
-        self.configs[name] = ConfigState(key=key(name), generation=1, device=key(device or name), **members)
-        self.declarations[key(name)] = Declaration(file=f"devices/{name}.yaml", commit=commit, signer="author")
-
-    def set(self, name, **members):
-        self.configs[name] = replace(self.configs[name], **members)
-
-    def declare(self, name, **members):
-        self.declarations[key(name)] = replace(self.declarations[key(name)], **members)
-
-    def set_device(self, name, **members):
-        self.devices[key(name)] = replace(self.devices[key(name)], **members)
-
-    def report(self, name, result):
-        generation = self.configs[name].generation
-        self.set(name, outcome=Outcome(generation=generation, result=result, at="2026-02-01T00:00:00Z"))
-        self.set(name, is_writing=False)
-
-    def observe(self, name, *, generation=1, policy="revert", **status):
-        """Take an object's state from a live object with this status, and keep its grant."""
-        tree = a_config(name, metadata={"namespace": "campus", "generation": generation}, driftPolicy=policy)
-        self.configs[name] = replace(trim_config({**tree, "status": status}).state, grant=self.grant(name))
-
-    def apply_commit(self, name, commit):
-        generation = self.configs[name].generation + 1
-        self.set(name, generation=generation, plan=a_plan(generation), outcome=None)
-        self.declare(name, commit=commit, problem="", is_outdated=False)
-
-    def reconcile(self):
-        state = FleetState(
-            configs=list(self.configs.values()),
-            declarations=self.declarations,
-            devices=self.devices,
-            policy=self.policy,
-            now=self.now,
-            overdue=self.overdue,
-        )
-        grants = plan_grants(state)
-        self.writes += len(grants)
-        for changed, grant in grants.items():
-            self.set(changed.name, grant=grant)
-        return [config.grant.reason if config.grant else "" for config in self.configs.values()]
-
-    def grant(self, name):
-        return self.configs[name].grant
+from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
+from gitops_ctl.iosxe.plan.fleet import START_TIMEOUT
+from tests.support.iosxe.configs import an_outcome
+from tests.support.iosxe.fleet import DIGEST, FIRST, OTHER_DIGEST, SECOND, Fleet, a_plan, a_policy, key
 
 
 def after_canary(fleet):
@@ -233,7 +137,7 @@ def test_an_edit_outside_git_does_not_release_a_halted_commit(edited_policy):
     assert fleet.reconcile() == ["RetryAllowed", "CommitFailed"]
     fleet.declare("a", commit=SECOND)
     fleet.observe("a", generation=4, history=history)
-    assert fleet.reconcile() == ["PlanPending", "Canary"]
+    assert fleet.reconcile() == ["PlanPending", "CommitFailed"]
 
 
 @pytest.mark.parametrize(("first", "reason"), [("Drift", "CanaryPending"), ("Change", "Admitted")])

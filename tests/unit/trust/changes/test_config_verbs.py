@@ -11,6 +11,7 @@ from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, TrustScenar
 from tests.unit.trust.attribution.test_void_consents import provenance
 
 MASS_REMOVAL, MANAGEMENT = "config.cisco.vk/allow-mass-removal", "config.cisco.vk/allow-management-change"
+HALTED = "config.cisco.vk/allow-halted-change"
 CONSENT = "/metadata/annotations/config.cisco.vk~1allow-mass-removal"
 DIGEST = "sha256:" + "a" * 64
 BLOCK = {"name": "banner", "content": "banner motd ^hello^"}
@@ -66,6 +67,7 @@ CASES = {
     "a removed Secret": (config(secretRefs=[SECRET]), config(), {"edit"}),
     "consent to a mass removal": (config(), config(annotations={MASS_REMOVAL: DIGEST}), {"mass-removal"}),
     "consent to a management change": (config(), config(annotations={MANAGEMENT: DIGEST}), {"management-change"}),
+    "consent to a halted change": (config(), config(annotations={HALTED: DIGEST}), {"consent"}),
     "a removed consent": (config(annotations={MANAGEMENT: DIGEST}), config(), {"edit"}),
     "a device opts in": (device(), device(allowUnconfirmedWrites=True), {"unconfirmed"}),
     "a device allows SHA-1": (device(), device(allowSshSha1=True), {"endpoint"}),
