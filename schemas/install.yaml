@@ -10983,6 +10983,23 @@ spec:
                     description: Digest of the resolved configuration, Secret references and CLI blocks, as computed by the
                       exporter.
                 type: object
+              yangProfile:
+                description: The release and platform that `check` assumes. The worker uses what the device announces.
+                properties:
+                  release:
+                    maxLength: 16
+                    pattern: ^[0-9]{1,3}\.[0-9]{1,3}(\.[0-9a-z]{1,6})?$
+                    type: string
+                    description: IOS-XE release, such as "17.12" or "17.12.4". Without it, a key of any known release is accepted.
+                  platform:
+                    enum:
+                    - C9000
+                    - C8000V
+                    - ISR
+                    type: string
+                    description: Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is
+                      accepted.
+                type: object
               driftPolicy:
                 default: report
                 description: '`revert` applies the configuration and repairs drift, `report` only reads, `pause` does not

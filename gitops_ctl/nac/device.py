@@ -31,6 +31,7 @@ from gitops_ctl.nac.model import (
 from gitops_ctl.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.nac.templates import SourceText, TemplateRenderer, Variables, has_template
 from gitops_ctl.nac.terraform import ProjectInputs
+from gitops_ctl.nac.yang_profile import read_yang_profile
 
 _MAX_NAME_LENGTH: Final = 253
 _DEFAULTS_LAYER: Final = "defaults"
@@ -95,6 +96,7 @@ class DeviceResolver:
             tree=tree,
             secrets=tuple(sorted(secrets, key=lambda secret: secret.pointer)),
             cli=self._collect_cli(levels),
+            yang_profile=read_yang_profile(contributor.section for level in levels for contributor in level),
         )
 
     def _list_contributors(self, device: Section) -> list[list[_Contributor]]:

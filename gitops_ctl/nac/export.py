@@ -25,7 +25,7 @@ MAX_OBJECT_BYTES: Final = 1280 * 1024
 """etcd stores at most 1.5 MiB per object, and the status needs room too."""
 
 _HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source, secretRefs or cli.\n"
-_GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "source", "secretRefs", "cli")
+_GENERATED_FIELDS: Final = ("deviceRef", "driftPolicy", "modelSource", "yangProfile", "source", "secretRefs", "cli")
 _LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "sequence", "seq", "name", "ip"))}
 
 
@@ -105,6 +105,7 @@ def build_document(
             "exporter": "gitops-ctl",
             "digest": digest_bytes(encoded),
         },
+        **({"yangProfile": device.declared_profile} if device.yang_profile else {}),
         **content,
     }
     if reference := get_object(existing, "spec", "deviceRef"):  # a CiscoDevice may have had its name before

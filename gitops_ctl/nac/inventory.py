@@ -21,7 +21,7 @@ _PRODUCT_KEYS: Final = {
     "interface_groups": list,
     "templates": list,
 }
-_GLOBAL_KEYS: Final = {"variables": dict, "templates": list, "configuration": dict}
+_GLOBAL_KEYS: Final = {"variables": dict, "templates": list, "configuration": dict, "yang_profile": dict}
 _GROUP_KEYS: Final = {**_GLOBAL_KEYS, "name": object, "devices": list}
 _DEVICE_KEYS: Final = {
     **_GLOBAL_KEYS,

@@ -130,6 +130,7 @@ class ResolvedDevice:
         configuration: plain data without nulls, with `SECRET_PLACEHOLDER` at the pointer of each secret.
         tree: the same data with origins.
         cli: in the order in which the blocks are sent.
+        yang_profile: the declared `release` and `platform`.
     """
 
     name: str
@@ -139,10 +140,15 @@ class ResolvedDevice:
     tree: Node = field(repr=False)
     secrets: tuple[SecretReference, ...] = ()
     cli: tuple[CliBlock, ...] = ()
+    yang_profile: Mapping[str, Node] = field(default_factory=dict, repr=False)
 
     @property
     def secret_pointers(self) -> tuple[str, ...]:
         return tuple(secret.pointer for secret in self.secrets)
+
+    @property
+    def declared_profile(self) -> dict[str, str]:
+        return {key: node.value for key, node in sorted(self.yang_profile.items())}
 
     def find_origin(self, pointer: str) -> Origin:
         """Return the origin of the value at `pointer`, or of the nearest value above it that exists."""

@@ -29,7 +29,10 @@ CONSENT_ANNOTATION_BY_TYPE: Final[Mapping[ConsentType, str]] = {
     "ManagementChange": ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
 }
 
+RELEASE_PATTERN: Final = r"^[0-9]{1,3}\.[0-9]{1,3}(\.[0-9a-z]{1,6})?$"
+
 DriftPolicy = Literal["revert", "report", "pause"]
+DevicePlatform = Literal["C9000", "C8000V", "ISR"]
 
 
 class DeviceRef(Model):
@@ -61,6 +64,15 @@ class ModelSource(Model):
     """Digest of the resolved configuration, Secret references and CLI blocks, as computed by the exporter."""
 
 
+class YangProfile(Model):
+    """The release and platform that `check` assumes. The worker uses what the device announces."""
+
+    release: Annotated[str, Field(max_length=16, pattern=RELEASE_PATTERN)] | None = None
+    """IOS-XE release, such as "17.12" or "17.12.4". Without it, a key of any known release is accepted."""
+    platform: DevicePlatform | None = None
+    """Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is accepted."""
+
+
 class ConfigSecretRef(Model):
     """A configuration value taken from a Secret of type `config.cisco.vk/secret` in the same namespace."""
 
@@ -88,6 +100,7 @@ class IOSXEConfigSpec(Model):
     """The CiscoDevice that provides the address, host key and credentials. Immutable."""
     source: ConfigSource
     model_source: ModelSource | None = None
+    yang_profile: YangProfile | None = None
     drift_policy: DriftPolicy = "report"
     """`revert` applies the configuration and repairs drift, `report` only reads, `pause` does not connect."""
     drift_detect_interval: SyncInterval = "5m"

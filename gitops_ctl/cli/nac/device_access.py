@@ -24,6 +24,7 @@ from gitops_ctl.device.netconf.editor import NetconfEditor
 from gitops_ctl.device.worker.secret_reader import SecretReader
 from gitops_ctl.fleet.jump_host import get_jump_secret
 from gitops_ctl.iosxe.mapping.facts import load_facts
+from gitops_ctl.iosxe.mapping.profile import find_platform
 from gitops_ctl.nac.device import build_object_name
 
 PASSWORD_VARIABLE: Final = "GITOPS_CTL_DEVICE_PASSWORD"  # noqa: S105
@@ -124,7 +125,8 @@ async def _fetch_secret(reader: SecretReader, name: str, subject: str) -> Mappin
     return secret.data
 
 
-async def read_native(endpoint: SshEndpoint) -> etree._Element | None:
-    """Return the whole `native` tree of the running configuration. One read is sent, and no lock is taken."""
+async def read_native(endpoint: SshEndpoint) -> tuple[etree._Element | None, str]:
+    """Return the whole `native` tree of the running configuration, and the platform. One read is sent, without a lock."""
     async with NetconfClient().session(endpoint) as session:
-        return await NetconfEditor(session).read("running", etree.Element(load_facts().tag))
+        native = await NetconfEditor(session).read("running", etree.Element(load_facts().tag))
+        return native, find_platform(session.capabilities)

@@ -1,6 +1,7 @@
 """`gitops-ctl nac import`."""
 
 import os
+import re
 import sys
 import tempfile
 from pathlib import Path
@@ -9,8 +10,9 @@ from typing import Any, Final
 import click
 from lxml import etree
 
+from gitops_ctl.api.cisco.iosxe_config import RELEASE_PATTERN
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
-from gitops_ctl.cli.nac.render_command import release_option
+from gitops_ctl.cli.nac.render_command import platform_option, release_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused
@@ -20,6 +22,7 @@ from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.importer import ImportResult
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.nac.device import build_object_name
 
 MAX_XML_BYTES: Final = 64 * 2**20
@@ -44,6 +47,7 @@ _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `sh
 @click.option("--force", is_flag=True, help="Replace the file if it exists.")
 @click.option("--from-xml", type=_FILE, help="Read a saved configuration instead of a device.")
 @release_option
+@platform_option
 @cluster_options
 @click.option("--address", help="Connect to this address, without a cluster.")
 @click.option("--port", type=click.IntRange(1, 65535), help="NETCONF port. Default: 830.")
@@ -69,8 +73,10 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     if file is not None and os.path.lexists(file) and not force:
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
-    imported = import_resolvable(parse_native(_read_source(device, source)), release=release)
-    text, keys = format_raw_data(device, imported), name_secret_keys(device, imported)
+    native, platform = _read_source(device, source)
+    profile = Profile(release or _find_release(native), source["platform"] or platform)
+    imported = import_resolvable(parse_native(native, None, profile), profile)
+    text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
     if file is not None:
         _write_file(file, text)
     if output is not None:
@@ -79,6 +85,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
             "file": str(file or ""),
             "configuration": imported.configuration,
             "secrets": [{"pointer": pointer, "key": key} for pointer, key in keys.items()],
+            "release": profile.release,
+            "platform": profile.platform,
             "unmapped": list(imported.unmapped),
         }
         write_result(CommandResult("NacImport", data, Table((), ())), form=OutputFormat.JSON)
@@ -86,13 +94,20 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     if file is None:
         sys.stdout.write(text)
     echo(
+        *([f"Note: {profile.release_note}."] if profile.release_note else []),
         *_describe(imported, keys),
         f"Imported {len(imported.configuration)} keys of {device}{f' into {file}' if file else ''}.",
         err=True,
     )
 
 
-def _read_source(device: str, source: dict[str, Any]) -> etree._Element | None:
+def _find_release(native: etree._Element | None) -> str:
+    version = "" if native is None else native.findtext("{*}version", "").strip()
+    return version if re.fullmatch(RELEASE_PATTERN, version) else ""
+
+
+def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | None, str]:
+    """Return the configuration, and the platform if the source shows it."""
     given = [f"--{name.replace('_', '-')}" for name in ("from_xml", "namespace", "address") if source[name]]
     if len(given) != 1:
         raise click.UsageError("give one of --namespace (the CiscoDevice in a cluster), --address and --from-xml")
@@ -100,7 +115,7 @@ def _read_source(device: str, source: dict[str, Any]) -> etree._Element | None:
     if not source["address"] and (stray := [f"--{name.replace('_', '-')}" for name in login if login[name]]):
         raise click.UsageError(f"{', '.join(stray)} can be given only with --address")
     if source["from_xml"]:
-        return _read_xml(source["from_xml"])
+        return _read_xml(source["from_xml"]), ""
     # The SSH and Kubernetes libraries take longer to import than a file takes to convert.
     from gitops_ctl.cli.nac import device_access  # noqa: PLC0415
 

@@ -7,14 +7,16 @@ from pathlib import Path
 import click
 from lxml import etree
 
+from gitops_ctl.api.cisco.iosxe_config import RELEASE_PATTERN
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
 from gitops_ctl.cli.output import echo
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native
+from gitops_ctl.iosxe.mapping.profile import PLATFORMS, Profile, read_profile
 
 
 def _check_release(_context: click.Context, _parameter: click.Parameter, value: str) -> str:
-    if value and not re.fullmatch(r"[0-9]{1,3}\.[0-9]{1,3}(\.[0-9a-z]{1,6})?", value):
+    if value and not re.fullmatch(RELEASE_PATTERN, value):
         raise click.BadParameter("write it like 17.15 or 17.15.1")
     return value
 
@@ -24,7 +26,10 @@ release_option = click.option(
     default="",
     metavar="VERSION",
     callback=_check_release,
-    help="IOS-XE release, such as 17.15. Default: the newest.",
+    help="IOS-XE release, such as 17.15. Default: that of the device, if known.",
+)
+platform_option = click.option(
+    "--platform", type=click.Choice(PLATFORMS), help="Platform. Default: that of the device, if known."
 )
 
 
@@ -32,13 +37,23 @@ release_option = click.option(
 @path_argument
 @click.option("--device", required=True, metavar="NAME", help="The device to render.")
 @release_option
-def command(path: Path, device: str, release: str) -> None:
+@platform_option
+def command(path: Path, device: str, release: str, platform: str | None) -> None:
     """Print the <native> XML that a device without any configuration would get.
 
     PATH is what `nac resolve` takes. Secrets are redacted, and CLI blocks are only named.
     """
     resolved = select_device(load_project(path), device)
-    tree = render_configuration(resolved.configuration, secret_pointers=resolved.secret_pointers, release=release)
+    declared = read_profile(resolved.declared_profile)
+    profile = Profile(release or declared.release, platform or declared.platform)
+    tree = render_configuration(
+        resolved.configuration,
+        secret_pointers=resolved.secret_pointers,
+        release=profile.release,
+        platform=profile.platform,
+    )
     sys.stdout.write(etree.tostring(build_native(tree), pretty_print=True, encoding="unicode"))
+    if profile.release_note:
+        echo(f"Note: {profile.release_note}.", err=True)
     if resolved.cli:
         echo(f"Not part of the XML: the CLI blocks {', '.join(block.name for block in resolved.cli)}", err=True)

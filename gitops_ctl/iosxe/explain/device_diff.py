@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final
 
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 from gitops_ctl.iosxe.plan.diff import Change, diff_trees
 
@@ -90,18 +91,28 @@ def compare_configurations(old: DeviceSpec, new: DeviceSpec) -> tuple[Change, ..
         InvalidConfiguration: one of the two cannot be mapped.
     """
     # Compared as JSON, because for Python `true` equals 1.
-    if old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration):
+    is_same = old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration)
+    if is_same and old.profile == new.profile:
         return ()
     try:
-        trees = [render_configuration(spec.configuration, secrets=spec.secrets) for spec in (old, new)]
+        return _compare_trees(old, new, new.profile)
+    except InvalidConfiguration:
+        _render(new, new.profile, secret_pointers=new.secrets)
+        # The change may be the one that removes what this release does not take.
+        return _compare_trees(old, new, Profile())
+
+
+def _compare_trees(old: DeviceSpec, new: DeviceSpec, profile: Profile) -> tuple[Change, ...]:
+    try:
+        trees = [_render(spec, profile, secrets=spec.secrets) for spec in (old, new)]
     except InvalidConfiguration:
         # A key name is not a valid placeholder for every leaf, for example for an address.
-        trees = [_render_without_secrets(spec) for spec in (old, new)]
+        trees = [_render(spec, profile, secret_pointers=spec.secrets) for spec in (old, new)]
     return diff_trees(*trees)
 
 
-def _render_without_secrets(spec: DeviceSpec) -> DesiredConfig:
-    return render_configuration(spec.configuration, secret_pointers=spec.secrets)
+def _render(spec: DeviceSpec, profile: Profile, **secrets: Any) -> DesiredConfig:
+    return render_configuration(spec.configuration, release=profile.release, platform=profile.platform, **secrets)
 
 
 def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]:
@@ -115,6 +126,8 @@ def _describe_settings(old: DeviceSpec | None, new: DeviceSpec) -> Iterator[str]
     for name in sorted({*before, *new.settings} - {"driftPolicy"}):
         if before.get(name) != new.settings.get(name):
             yield f"{name}: {before.get(name, '(not set)')} -> {new.settings.get(name, '(not set)')}"
+    if old is not None and old.profile != new.profile:
+        yield f"yangProfile: {old.profile} -> {new.profile}"
     for secret in sorted(set(new.secrets.values()) - set((old or _NOTHING).secrets.values())):
         name, _, key = secret.partition("/")
         yield f"a value is read from the key {key} of the Secret {name}"

@@ -13,6 +13,7 @@ from gitops_ctl.api.names import (
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.iosxe.mapping.profile import Profile, read_profile
 from gitops_ctl.iosxe.validation.discovery import DiscoveredProject
 from gitops_ctl.nac.export import DEFAULT_SECRET_NAME
 from gitops_ctl.nac.model import ResolvedDevice
@@ -40,6 +41,7 @@ class DeviceSpec:
     secrets: Mapping[str, str] = field(default_factory=dict)
     cli: Mapping[str, str] = field(default_factory=dict, repr=False)
     settings: Mapping[str, str] = field(default_factory=dict)
+    profile: Profile = field(default_factory=Profile)
 
     @property
     def namespace(self) -> str:
@@ -67,6 +69,7 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
         },
         cli={get_str(block, "name"): get_str(block, "content") for block in get_objects(spec, "cli")},
         settings=values,
+        profile=read_profile(get_object(spec, "yangProfile")),
     )
 
 
@@ -100,4 +103,5 @@ def _replace_content(spec: DeviceSpec, device: ResolvedDevice) -> DeviceSpec:
         configuration=device.configuration,
         secrets={secret.pointer: f"{secret_name}/{secret.key}" for secret in device.secrets},
         cli={block.name: block.content for block in device.cli},
+        profile=read_profile(device.declared_profile),
     )

@@ -2,12 +2,13 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import asdict, dataclass, replace
 from typing import Any
 
 from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.validation.resolved import find_unresolved_values, is_unresolved
 from gitops_ctl.nac.writer import format_yaml
@@ -23,15 +24,16 @@ class _EnvTag:
         return f"!env {self.key}"
 
 
-def import_resolvable(observed: ConfigNode, *, release: str) -> ImportResult:
+def import_resolvable(observed: ConfigNode, profile: Profile) -> ImportResult:
     """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped."""
-    imported = import_configuration(observed, release=release)
+    target = asdict(profile)
+    imported = import_configuration(observed, **target)
     if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
         return imported
     # Only the desired tree knows which entries are replaced as a whole, and so must be left out as a whole.
-    configuration = import_configuration(observed, release=release, keep_secrets=True).configuration
-    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, release=release), ""))
-    imported = import_configuration(observed, release=release)
+    configuration = import_configuration(observed, **target, keep_secrets=True).configuration
+    removed = tuple(_remove_unresolved(observed, render_configuration(configuration, **target), ""))
+    imported = import_configuration(observed, **target)
     return replace(imported, unmapped=(*imported.unmapped, *removed))
 
 
@@ -60,10 +62,12 @@ def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
     }
 
 
-def format_raw_data(device: str, imported: ImportResult) -> str:
+def format_raw_data(device: str, imported: ImportResult, profile: Profile) -> str:
     """Return a data file with one device, in which every secret is an `!env` reference."""
     configuration = _convert(imported.configuration, "", name_secret_keys(device, imported))
-    return format_yaml({"iosxe": {"devices": [{"name": device, "configuration": configuration}]}})
+    declared = {key: value for key, value in asdict(profile).items() if value}
+    item = {"name": device, **({"yang_profile": declared} if declared else {}), "configuration": configuration}
+    return format_yaml({"iosxe": {"devices": [item]}})
 
 
 def _convert(value: Any, pointer: str, secret_keys: dict[str, str]) -> Any:

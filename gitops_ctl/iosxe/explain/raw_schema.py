@@ -3,6 +3,7 @@
 from typing import Any, Final
 
 from gitops_ctl.iosxe.mapping.catalog import build_json_schema
+from gitops_ctl.iosxe.mapping.profile import PLATFORMS, RELEASES
 
 _DIALECT: Final = "http://json-schema.org/draft-07/schema#"
 """The newest draft that the YAML support of common editors implements in full."""
@@ -13,6 +14,11 @@ _TEXT: Final = {"type": ["string", "null"]}
 _UNUSED: Final = {"description": "Not used: the CiscoDevice has the address."}
 _POLICY: Final = {"enum": ["merge", "replace", None]}
 _CONFIGURATION: Final = {"$ref": "#/definitions/configuration"}
+_PROFILE: Final = {
+    "type": ["object", "null"],
+    "additionalProperties": False,
+    "properties": {"release": {**_TEXT, "examples": list(RELEASES)}, "platform": {"enum": [*PLATFORMS, None]}},
+}
 
 Schema = dict[str, Any]
 
@@ -21,7 +27,12 @@ def build_raw_schema() -> Schema:
     """Return the schema of one data file. Files are merged, so only the names of list items are required."""
     configuration = _accept_expressions(build_json_schema())
     interface = _add_interface_keys(configuration["properties"].get("interfaces", {}))
-    shared = {"variables": {"type": ["object", "null"]}, "templates": _NAMES, "configuration": _CONFIGURATION}
+    shared = {
+        "variables": {"type": ["object", "null"]},
+        "templates": _NAMES,
+        "configuration": _CONFIGURATION,
+        "yang_profile": _PROFILE,
+    }
     cli = {"content": _TEXT, "order": {"type": "integer"}}
     device = {
         **shared,

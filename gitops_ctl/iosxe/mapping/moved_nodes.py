@@ -56,13 +56,15 @@ def _move_variants(variants: Iterable[Row | Group], base: _Trail) -> None:
         for trail, texts in list(_match(variant.path.steps, _find_start(variant.path, base), {})):
             ids, node = _fill_path(path, _find_start(path, base), texts)
             last = trail[-1]
-            # A key such as `trunk_allowed_vlans_legacy` goes on writing the old form.
-            is_moved = (
-                path is not variant.path and not last.record.implicit and not (last.desired and last.desired.exists)
-            )
+            is_moved = path is not variant.path and not last.record.implicit
             for children in (*variant.children.values(), variant.also) if isinstance(variant, Group) else ():
                 _move_variants(children, (*trail[:-1], last._replace(new=node)) if is_moved else trail)
-            if is_moved:
+            if is_moved and last.desired and last.desired.exists:
+                # A key such as `trunk_allowed_vlans_legacy` goes on writing the old form, and the device adds the new.
+                parent = trail[0].record
+                for owned_id in ids:
+                    parent = parent.children.setdefault(owned_id, Ownership(key=last.record.key, implicit=True))
+            elif is_moved:
                 _move(trail, ids)
 
 

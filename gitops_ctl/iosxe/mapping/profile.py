@@ -1,7 +1,7 @@
 """The release and platform of a device, which select its YANG facts."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -60,6 +60,11 @@ class Profile:
 def _parse_release(text: str) -> int | None:
     matched = _RELEASE.match(text)
     return int(matched[1]) * 1000 + int(matched[2]) if matched else None
+
+
+def read_profile(declared: Mapping[str, object]) -> Profile:
+    """Return the profile that `spec.yangProfile` declares."""
+    return Profile(str(declared.get("release") or ""), str(declared.get("platform") or ""))
 
 
 def find_platform(capabilities: Iterable[str]) -> str:

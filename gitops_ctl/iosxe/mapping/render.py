@@ -229,6 +229,10 @@ class TableRenderer:
             if not node.exists:
                 node.absent, node.pointer = True, own.pointer
             return
+        if node.schema.kind == "container":
+            # Other releases have a presence container here. This one cannot say that it exists.
+            own.unavailable = str(self._profile)
+            raise _NotApplicable
         node.keep |= row.keep
         self._create(cursor, own.pointer)
 
@@ -279,7 +283,7 @@ class TableRenderer:
         elif name := find_enumeration_name(leaf, text):
             return name
         else:
-            problem = describe_type(leaf)
+            problem = describe_type(leaf) + (f" in {self._profile}" if self._profile != Profile() else "")
         culprit.used = True
         self._report(culprit.pointer, f"invalid {culprit.label}: expected {problem}")
         raise _InvalidValue

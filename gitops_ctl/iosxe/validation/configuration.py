@@ -8,6 +8,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.iosxe.mapping.engine import validate_configuration
+from gitops_ctl.iosxe.mapping.profile import RELEASES, Profile
 from gitops_ctl.iosxe.validation.references import find_dangling_references
 from gitops_ctl.iosxe.validation.secrets import find_secret_leaves
 
@@ -15,7 +16,9 @@ _MAX_SUGGESTION_CANDIDATES: Final = 200
 """A suggestion compares a name with every candidate, which is quadratic in a large configuration."""
 
 
-def check_mapping(configuration: JsonObject, *, secret_pointers: Collection[str]) -> list[ObjectDiagnostic]:
+def check_mapping(
+    configuration: JsonObject, *, secret_pointers: Collection[str], profile: Profile
+) -> list[ObjectDiagnostic]:
     """Return the errors and warnings of the mapping tables."""
     return [
         ObjectDiagnostic(
@@ -25,8 +28,17 @@ def check_mapping(configuration: JsonObject, *, secret_pointers: Collection[str]
             diagnostic.hint,
             diagnostic.severity,
         )
-        for diagnostic in validate_configuration(configuration, secret_pointers=tuple(secret_pointers))
+        for diagnostic in validate_configuration(
+            configuration, secret_pointers=tuple(secret_pointers), release=profile.release, platform=profile.platform
+        )
     ]
+
+
+def check_release(profile: Profile, pointer: str) -> Iterator[ObjectDiagnostic]:
+    """Yield a warning if another release stands in for the declared one."""
+    if profile.release_note:
+        hint = f"the known releases are {', '.join(RELEASES)}; the device may take other keys than that one"
+        yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, profile.release_note, pointer, hint, "warning")
 
 
 def check_references(configuration: JsonObject, *, secret_pointers: Collection[str]) -> Iterator[ObjectDiagnostic]:

@@ -7,16 +7,19 @@ from typing import Final
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.iosxe.mapping.profile import read_profile
 from gitops_ctl.iosxe.validation.configuration import (
     check_literal_secrets,
     check_mapping,
     check_references,
+    check_release,
 )
 from gitops_ctl.iosxe.validation.resolved import find_unresolved_values
-from gitops_ctl.nac.model import ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 
 _SECRET_HINT: Final = "write `!env NAME` instead, and put the value into the Secret under the key NAME"  # noqa: S105
 _NAMED_DEVICES: Final = 3
+_RELEASE: Final = "/yang_profile/release"
 
 
 def validate_project(project: ResolvedProject) -> list[Diagnostic]:
@@ -27,7 +30,7 @@ def validate_project(project: ResolvedProject) -> list[Diagnostic]:
     by_origin: dict[tuple[object, ...], tuple[Diagnostic, dict[str, None]]] = {}
     for device in project.devices:
         for diagnostic in _validate_device(device):
-            origin = device.find_origin(diagnostic.pointer)
+            origin = _find_origin(device, diagnostic.pointer)
             # Messages may quote values that differ by device; the last step distinguishes diagnostics on one line.
             key = (origin, diagnostic.code, diagnostic.severity, _find_last_key(diagnostic.pointer))
             if key not in by_origin:
@@ -47,13 +50,22 @@ def validate_project(project: ResolvedProject) -> list[Diagnostic]:
 
 def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
     configuration, secrets = device.configuration, frozenset(device.secret_pointers)
+    profile = read_profile(device.declared_profile)
     # A Sync rejects a literal `${`, so no file with one may be written.
-    diagnostics = [*find_unresolved_values(configuration), *check_mapping(configuration, secret_pointers=secrets)]
+    diagnostics = [
+        *find_unresolved_values(configuration),
+        *check_mapping(configuration, secret_pointers=secrets, profile=profile),
+    ]
     yield from diagnostics
+    yield from check_release(profile, _RELEASE)
     yield from check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT)
     # A definition with an error would make each of its uses look dangling.
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
         yield from check_references(configuration, secret_pointers=secrets)
+
+
+def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:
+    return device.yang_profile["release"].origin if pointer == _RELEASE else device.find_origin(pointer)
 
 
 def _find_last_key(pointer: str) -> str:

@@ -9,10 +9,12 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
 from gitops_ctl.documents.shape import ObjectDiagnostic
+from gitops_ctl.iosxe.mapping.profile import read_profile
 from gitops_ctl.iosxe.validation.configuration import (
     check_literal_secrets,
     check_mapping,
     check_references,
+    check_release,
 )
 from gitops_ctl.iosxe.validation.leaves import walk_leaves
 from gitops_ctl.iosxe.validation.resolved import find_unresolved
@@ -27,13 +29,17 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     """Return the first diagnostics, errors first, with pointers into the document."""
     configuration = get_object(document.tree, "spec", "source", "inline")
     secrets = frozenset(get_str(ref, "pointer") for ref in get_objects(document.tree, "spec", "secretRefs"))
+    profile = read_profile(get_object(document.tree, "spec", "yangProfile"))
     diagnostics = [*_find_nulls(document), *_prefix_pointers(find_unresolved(configuration))]
     diagnostics = diagnostics or list(_check_secret_refs(document.tree, configuration))
-    diagnostics = diagnostics or _prefix_pointers(check_mapping(configuration, secret_pointers=secrets))
+    diagnostics = diagnostics or _prefix_pointers(
+        check_mapping(configuration, secret_pointers=secrets, profile=profile)
+    )
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.
     if errors or SOURCE_ANNOTATION in get_object(document.tree, "metadata", "annotations"):
         return errors[:MAX_PARSE_DIAGNOSTICS]
+    diagnostics += check_release(profile, "/spec/yangProfile/release")
     diagnostics += _prefix_pointers(check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT))
     diagnostics += _prefix_pointers(check_references(configuration, secret_pointers=secrets))
     return diagnostics[:MAX_PARSE_DIAGNOSTICS]

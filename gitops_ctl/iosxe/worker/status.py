@@ -23,6 +23,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.diff import Change
 from gitops_ctl.iosxe.worker.cli_blocks import build_cli_condition, mark_blocks
 from gitops_ctl.iosxe.worker.decision import find_failure, is_settled
@@ -73,7 +74,8 @@ class FinishedWrite:
 
 def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: int, now: datetime) -> IOSXEConfigStatus:
     """Set the phase and all conditions."""
-    reason, message = readiness.reason, readiness.message
+    note = Profile(status.device_release or "").release_note
+    reason, message = readiness.reason, f"{readiness.message} ({note})" if note else readiness.message
     desired = [Condition("Ready", "True" if readiness.state == "Ready" else "False", reason, message)]
     if readiness.state != "Ready":
         desired.append(Condition(readiness.state, "True", reason, message))
