@@ -115,7 +115,8 @@ ifneq ($(YANG)$(NAC)$(if $(CONTROLLERS),,required),)
 	@test -d '$(NAC)' || { echo 'make conformance: set NAC to a directory of Network as Code projects for IOS-XE (NAC=$(NAC))' >&2; exit 2; }
 	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(if $(YANG_OPER),GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))') \
 		$(if $(RELEASES),GITOPS_CTL_YANG_RELEASES='$(abspath $(RELEASES))') \
-		$(PYTEST) tests/conformance --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py)
+		$(PYTEST) tests/conformance -m 'not soak' --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py) \
+		$(if $(RELEASES),,--ignore tests/conformance/test_releases.py)
 endif
 
 docs: .venv/.synced

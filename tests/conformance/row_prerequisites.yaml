@@ -60,7 +60,7 @@ interfaces.*.isis.area_tag:
 interfaces.\w+.subinterfaces.(ipv4.address|isis.area_tag): {..encapsulation_dot1q_vlan_id: 10}
 interfaces.*.isis.ipv4_metric_levels: {.ipv4_metric_levels.value: 10}
 interfaces.*.device_tracking_attached_policies: {device_tracking.policies.name: sample}
-interfaces.\w+.switchport.trunk_allowed_vlans.add: {.none: true}
+interfaces.\w+.switchport.trunk_allowed_vlans.add .*/vlan-v2/.*: {.none: true}
 interfaces.nves.vnis.\w+: {..host_reachability_protocol_bgp: true}
 
 ipv6_dhcp_pools.\w+.preferred_lifetime: {.valid_lifetime: 1000, .preferred_lifetime: 100}

@@ -28,7 +28,3 @@
 - rows: ['routing.ospf_processes.passive_interface_default .* \(2\)']
   checks: [generate]
   reason: This variant exists to refuse the default beside a list of passive interfaces, which YANG excludes.
-
-- rows: ['routing.ospf_processes.non_passive_interfaces.*']
-  checks: [libyang, netconfd]
-  reason: The node is new in 17.16.1, and both judges load 17.15.1.

@@ -19,7 +19,7 @@ from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.plan.diff import diff_trees
 from gitops_ctl.nac.files import DirectoryFiles
 from gitops_ctl.nac.resolve import resolve_project
-from tools.conformance.apply import ManagedDevice
+from tools.conformance.apply import JUDGED_PROFILE, ManagedDevice
 from tools.conformance.netconfd import NATIVE_NAMESPACE
 
 NAC = Path(os.environ.get("GITOPS_CTL_NAC", "GITOPS_CTL_NAC is not set"))
@@ -61,7 +61,7 @@ def drop_implicit(element, schema):
 
 
 def read_settings(server):
-    return flatten(drop_implicit(server.read(), load_facts()))
+    return flatten(drop_implicit(server.read(), load_facts(JUDGED_PROFILE)))
 
 
 def resolve_device(directory, name):
@@ -90,7 +90,9 @@ def test_resolved_data_equals_upstream(configuration, expected_file):
 
 def test_xml_equals_upstream(configuration, expected_file):
     expected = etree.parse(expected_file.with_name(expected_file.name.replace(".resolved.json", ".xml"))).getroot()
-    assert flatten(build_native(render_configuration(configuration), redact=False)) == flatten(expected)
+    assert flatten(
+        build_native(render_configuration(configuration, release=JUDGED_PROFILE.release), redact=False)
+    ) == flatten(expected)
 
 
 def test_a_device_converges_and_returns_to_its_first_state(configuration, netconfd, libyang):
@@ -110,7 +112,9 @@ def test_a_device_converges_and_returns_to_its_first_state(configuration, netcon
 def test_import_then_resolve_gives_an_empty_diff(configuration, netconfd, tmp_path):
     device = ManagedDevice(netconfd)
     assert device.apply(configuration)
-    imported = import_configuration(parse_native(netconfd.read()), keep_secrets=True)
+    imported = import_configuration(
+        parse_native(netconfd.read(), None, JUDGED_PROFILE), release=JUDGED_PROFILE.release, keep_secrets=True
+    )
     assert list(imported.unmapped) == []
 
     (tmp_path / "data").mkdir()

@@ -1,49 +1,14 @@
 """Every row of every mapping table, with a generated value, against Cisco's YANG. Select a table with `-k KEY`."""
 
-import re
 from collections import Counter
-from functools import cache
-from pathlib import Path
 
 import pytest
-import yaml
 
 from gitops_ctl.iosxe.mapping.catalog import list_table_keys
-from gitops_ctl.iosxe.mapping.facts import FACTS_FILE
+from tests.support.iosxe.table_rows import NOT_SHOWN, find_prerequisites, matches
+from tools.conformance.apply import JUDGED_PROFILE
 from tools.conformance.row_cases import generate_cases
 from tools.conformance.row_checks import build_batches, check_alone, check_on_device
-from tools.yang.facts import build_facts
-
-PREREQUISITES = yaml.safe_load((Path(__file__).parent / "row_prerequisites.yaml").read_text())
-NOT_SHOWN = [
-    (pattern, check)
-    for entry in yaml.safe_load((Path(__file__).parent / "rows_not_shown.yaml").read_text())
-    for pattern in entry["rows"]
-    for check in entry["checks"]
-]
-
-
-@cache
-def compile_pattern(pattern):
-    """A dot is literal, except in `.*`."""
-    return re.compile(re.sub(r"\.(?!\*)", r"\\.", pattern))
-
-
-def matches(name, pattern):
-    """A case is named `upstream.key /yang/path`. A pattern without a space is matched against the key alone."""
-    return compile_pattern(pattern).fullmatch(name if " " in pattern else name.partition(" ")[0]) is not None
-
-
-def find_prerequisites(name):
-    row = name.partition(" ")[0].partition("=")[0].split(".")
-    values = {}
-    for pattern, needed in PREREQUISITES.items():
-        for key, value in needed.items() if matches(name, pattern) else ():
-            up = len(key) - len(key.lstrip("."))
-            steps = (*(row[:-up] if up else ()), *key[up:].split("."))
-            text = str(value).lower() if isinstance(value, bool) else str(value)
-            values[steps] = value if isinstance(value, list) else text.replace("$NODE", name.rpartition("/")[2])
-    return values
 
 
 @pytest.fixture(scope="module")
@@ -54,12 +19,6 @@ def counts(request):
         print("\nrow cases:", ", ".join(f"{count} {label}" for label, count in counts.items()))
 
 
-def test_the_facts_are_those_of_the_modules(yang_modules):
-    content, problems = build_facts(yang_modules.directory)
-    assert problems == []
-    assert content == FACTS_FILE.read_bytes(), "run python -m tools.yang.facts YANG_DIR"
-
-
 def test_every_listed_row_belongs_to_a_table():
     keys = {pattern.split(".")[0].split(" ")[0] for pattern, _ in NOT_SHOWN}
     assert keys <= set(list_table_keys())
@@ -67,14 +26,14 @@ def test_every_listed_row_belongs_to_a_table():
 
 @pytest.mark.parametrize("key", list_table_keys())
 def test_table(key, libyang, running_server, counts):
-    cases = generate_cases(key, find_prerequisites)
+    cases = generate_cases(key, find_prerequisites, JUDGED_PROFILE)
     listings = [(pattern, check) for pattern, check in NOT_SHOWN if pattern.split(".")[0].split(" ")[0] == key]
     listed = {(case.name, check) for case in cases for pattern, check in listings if matches(case.name, pattern)}
 
     usable = [case for case in cases if not case.problem]
     batches = build_batches([case for case in usable if (case.name, "netconfd") not in listed])
     batches += [[case] for case in usable if (case.name, "netconfd") in listed]
-    failures = [failure for case in cases for failure in check_alone(case, libyang)]
+    failures = [failure for case in cases for failure in check_alone(case, libyang.find_error)]
     failures += [failure for batch in batches for failure in check_on_device(batch, running_server)]
     failed = {(failure.row, failure.check) for failure in failures}
     counts["generated"] += len(cases)

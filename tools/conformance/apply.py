@@ -1,30 +1,35 @@
 """Drive the mapping engine against netconfd the way the worker does: read, plan, edit, read again."""
 
+from dataclasses import asdict
 from typing import Any
 
 from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.plan.diff import Plan, compute_plan, is_applied, settle_ownership
 from gitops_ctl.iosxe.plan.ownership import decode_ownership, encode_ownership
 from tools.conformance.netconfd import Netconfd
 
+JUDGED_PROFILE = Profile("17.15")
+"""What netconfd loads: every module and feature of this release, and no deviation."""
+
 
 class ManagedDevice:
     """A server, and what the engine owns on it."""
 
-    def __init__(self, server: Netconfd, release: str = "17.15") -> None:
+    def __init__(self, server: Netconfd, profile: Profile = JUDGED_PROFILE) -> None:
         self._server = server
-        self._release = release
+        self._profile = profile
         self._mask = SecretMask(b"conformance")
         self._ownership = ""
 
     def plan(self, configuration: dict[str, Any]) -> Plan:
         """Plan from one filtered read."""
-        desired = render_configuration(configuration, mask=self._mask, release=self._release)
+        desired = render_configuration(configuration, mask=self._mask, **asdict(self._profile))
         ownership = decode_ownership(self._ownership)
-        observed = parse_native(self._server.read(build_filter(desired, ownership)), self._mask)
+        observed = parse_native(self._server.read(build_filter(desired, ownership)), self._mask, self._profile)
         return compute_plan(desired, observed, ownership)
 
     def apply(self, configuration: dict[str, Any]) -> bool:
@@ -32,6 +37,6 @@ class ManagedDevice:
         plan = self.plan(configuration)
         if plan.changes:
             self._server.edit(build_edit(plan))
-        observed = parse_native(self._server.read(), self._mask)
+        observed = parse_native(self._server.read(), self._mask, self._profile)
         self._ownership = encode_ownership(settle_ownership(plan, observed))
         return is_applied(plan, observed)

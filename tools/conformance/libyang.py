@@ -10,6 +10,7 @@ from tools.conformance.yang_copies import YangModules
 _CTX_DISABLE_SEARCHDIR_CWD = 0x10
 _CTX_EXPLICIT_COMPILE = 0x80
 _FORMAT_XML = 1
+_PARSE_ONLY = 0x010000
 _PARSE_STRICT = 0x020000
 _PARSE_NO_STATE = 0x080000
 _VALIDATE_NO_STATE = 0x1
@@ -29,12 +30,13 @@ _SIGNATURES = {
     "ly_in_free": (None, [c_void_p, ctypes.c_uint8]),
     "lyd_parse_op": (c_int, [c_void_p, c_void_p, c_void_p, c_int, c_int, POINTER(c_void_p), c_void_p]),
     "lyd_validate_op": (c_int, [c_void_p, c_void_p, c_int, c_void_p]),
+    "ly_ctx_destroy": (None, [c_void_p]),
     "lyd_free_all": (None, [c_void_p]),
 }
 
 
 class LibyangValidator:
-    """The modules with all features on, compiled once (about ten seconds)."""
+    """The modules with their features, compiled once (about ten seconds)."""
 
     def __init__(self, modules: YangModules) -> None:
         self._library = library = ctypes.CDLL("libyang.so.2")
@@ -46,16 +48,25 @@ class LibyangValidator:
         options = _CTX_DISABLE_SEARCHDIR_CWD | _CTX_EXPLICIT_COMPILE
         if library.ly_ctx_new(bytes(modules.directory), options, byref(self._context)):
             raise RuntimeError(f"libyang cannot read {modules.directory}")
-        all_features = (c_char_p * 2)(b"*", None)
         for module in modules.load_order:
-            if not library.ly_ctx_load_module(self._context, module.encode(), None, all_features):
+            names = [name.encode() for name in modules.features.get(module, ("*",))]
+            if not library.ly_ctx_load_module(
+                self._context, module.encode(), None, (c_char_p * (len(names) + 1))(*names)
+            ):
                 raise RuntimeError(f"libyang cannot load {module}: {self._describe_error()}")
         if library.ly_ctx_compile(self._context):
             raise RuntimeError(f"libyang cannot compile the modules: {self._describe_error()}")
 
+    def close(self) -> None:
+        self._library.ly_ctx_destroy(self._context)
+
     def find_error(self, native: etree._Element) -> str | None:
         """Return the first violation in a complete `<native>` tree (not an edit), or None if it is valid."""
         return self._validate(native, _PARSE_STRICT | _PARSE_NO_STATE, _VALIDATE_NO_STATE | _VALIDATE_PRESENT)
+
+    def find_node_error(self, native: etree._Element) -> str | None:
+        """Return the first node, key or value that the modules do not have. Rules between nodes are not applied."""
+        return self._validate(native, _PARSE_ONLY | _PARSE_STRICT | _PARSE_NO_STATE, 0)
 
     def find_state_error(self, root: etree._Element) -> str | None:
         """Return the first violation in a tree of operational data: names, types, keys, duplicates and `when`."""

@@ -9,18 +9,19 @@ from itertools import islice
 from typing import Any
 
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS
-from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
+from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
-from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, POSITION, RELEASE, Condition, Placeholder, Template, Variable
+from gitops_ctl.iosxe.mapping.forms import is_chosen
+from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, POSITION, Condition, Placeholder, Template, Variable
 from gitops_ctl.iosxe.mapping.table import Group, Row, Shape, load_table
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.mapping.values import is_valid_value
-from tools.conformance.row_data import RELEASE_KEY, Key, RowCase
+from tools.conformance.row_data import Key, RowCase
 from tools.conformance.samples import COMMON_VALUES, list_matches, list_samples
 
 _MAX_ATTEMPTS = 60
 _USUAL_INTERFACE = "GigabitEthernet"
-_RELEASES = ("17.15.1", "")
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,7 @@ class _Link:
         if variable.is_key:
             return (*self.scopes[-1 - variable.up], *variable.keys)
         owner = self.scopes[-1] if self.key[-1] == "$also" else self.key
-        return {OWN_VALUE: self.key, POSITION: (*owner, "#"), RELEASE: RELEASE_KEY}[variable]
+        return {OWN_VALUE: self.key, POSITION: (*owner, "#")}[variable]
 
 
 @dataclass(frozen=True)
@@ -86,6 +87,7 @@ class _Slot:
 class _Target:
     """A YANG node that a chain of links reaches, with the values that select it and the slots on the way."""
 
+    profile: Profile
     nodes: tuple[tuple[str, YangNode], ...] = ()
     values: Mapping[Key, Any] = field(default_factory=dict)
     slots: tuple[_Slot, ...] = ()
@@ -94,21 +96,21 @@ class _Target:
 
     @property
     def schema(self) -> YangNode:
-        return self.nodes[-1][1] if self.nodes else load_facts()
+        return self.nodes[-1][1] if self.nodes else load_facts(self.profile)
 
 
-def generate_cases(key: str, find_prerequisites: Callable[[str], Mapping[Key, Any]]) -> list[RowCase]:
+def generate_cases(key: str, find_prerequisites: Callable[[str], Mapping[Key, Any]], profile: Profile) -> list[RowCase]:
     """Return a case for each row, list and variant of a table, and for each node or value that it can select.
 
-    `find_prerequisites` gives the other values that a case needs, by its name.
+    `find_prerequisites` gives the other values that a case needs, by its name. Rows that the profile lacks get no case.
     """
     cases: list[RowCase] = []
     names: Counter[str] = Counter()
     for chain in _list_chains((key,), load_table(key).variants, ()):
-        if _is_excluded(chain):
+        if _is_excluded(chain) or not _is_available(chain, (ConfigNode(load_facts(profile)),)):
             continue
         by_choices: dict[tuple[str, ...], RowCase] = {}
-        for target in _list_targets(chain, _Target()):
+        for target in _list_targets(chain, _Target(profile)):
             if target.choices not in by_choices or by_choices[target.choices].problem:
                 case = _solve(chain, target, find_prerequisites)
                 if target.choices not in by_choices or not case.problem:
@@ -142,6 +144,22 @@ def _is_excluded(chain: tuple[_Link, ...]) -> bool:
     return any(key in needed for key, item in conditions if item.negated and not item.operator)
 
 
+def _is_available(chain: tuple[_Link, ...], base: tuple[ConfigNode, ...]) -> bool:
+    """Return True if the chain has the forms that are chosen below `base`, and reaches a node."""
+    variant = chain[0].variant
+    cursors = [base[:1] if variant.path.absolute else base[: len(base) - variant.path.up]]
+    for step in variant.path.steps:
+        cursors = [
+            (*cursor, ConfigNode(child))
+            for cursor in cursors
+            for name, child in cursor[-1].schema.children.items()
+            if (step.name.match(name) is not None if step.name.placeholders else name == step.name.text)
+        ]
+    return is_chosen(variant, base) and any(
+        _is_available(chain[1:], cursor) if chain[1:] else cursor[-1].schema.kind != "container" for cursor in cursors
+    )
+
+
 def _list_targets(chain: tuple[_Link, ...], base: _Target) -> Iterator[_Target]:
     link, path = chain[0], chain[0].variant.path
     nodes = () if path.absolute else base.nodes[: len(base.nodes) - path.up]
@@ -172,6 +190,7 @@ def _follow_steps(link: _Link, index: int, target: _Target) -> Iterator[_Target]
         if all(target.values.get(key, value) == value for key, value in values.items()) or not selected:
             slots = (_Slot(link, step.name, None), *(_Slot(link, step.keys[k], child.children[k]) for k in child.keys))
             below = _Target(
+                target.profile,
                 (*target.nodes, (name, child)),
                 {**values, **target.values},
                 (*target.slots, *slots),
@@ -229,11 +248,17 @@ def _solve(
         if key not in target.values and not any(seed[: len(key)] == key != seed for seed in seeds)
     }
     lists = {link.key: link.variant.each for link in chain}
-    case = RowCase(name, lists=lists, conditions=conditions, problem="no generated value fits its types and conditions")
+    case = RowCase(
+        name,
+        lists=lists,
+        conditions=conditions,
+        profile=target.profile,
+        problem="no generated value fits its types and conditions",
+    )
     for values in islice(_assign(list(candidates.items()), target, conditions, target.values), _MAX_ATTEMPTS):
         case = replace(case, values={**seeds, **values})
         try:
-            tree = render_configuration(case.build_configuration(), release=case.release)
+            tree = case.render()
         except InvalidConfiguration as error:
             case = replace(case, problem=f"the engine refuses it: {error.diagnostics[0].message}")
             continue
@@ -244,8 +269,6 @@ def _solve(
 
 
 def _propose(key: Key, last: _Link, target: _Target, conditions: tuple[tuple[Key, Condition], ...]) -> list[Any]:
-    if key == RELEASE_KEY:
-        return list(_RELEASES)
     tests = [condition for tested, condition in conditions if tested == key and not condition.negated]
     texts = [operand for test in tests if test.operator == "=" for operand in test.operands]
     if key[-1] == "#":
@@ -287,4 +310,8 @@ def _assign(
 def _has_path(node: ConfigNode, path: tuple[str, ...]) -> bool:
     if not path:
         return node.exists or node.absent
-    return any(_has_path(child, path[1:]) for node_id, child in node.children.items() if node_id[0] == path[0])
+    return any(
+        _has_path(child, path[1:])
+        for child in node.children.values()
+        if child.schema.name == path[0].rpartition(":")[2]
+    )

@@ -1,16 +1,18 @@
 """Judges generated row cases: libyang and import one by one, netconfd in batches because its edits are slow."""
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from dataclasses import asdict
 from typing import NamedTuple
 
+from lxml import etree
+
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
+from gitops_ctl.iosxe.mapping.engine import validate_configuration
 from gitops_ctl.iosxe.mapping.importer import import_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from tools.conformance.apply import ManagedDevice
-from tools.conformance.libyang import LibyangValidator
 from tools.conformance.netconfd import Netconfd
 from tools.conformance.row_data import RowCase
 
@@ -25,15 +27,17 @@ class RowFailure(NamedTuple):
     detail: str
 
 
-def check_alone(case: RowCase, libyang: LibyangValidator) -> Iterator[RowFailure]:
+def check_alone(
+    case: RowCase, find_error: Callable[[etree._Element], str | None], *, imports: bool = True
+) -> Iterator[RowFailure]:
     """Validate the XML of one case, and import it."""
     if case.problem:
         yield RowFailure(case.name, "generate", case.problem)
         return
-    native = build_native(_render(case), redact=False)
-    if error := libyang.find_error(native):
+    native = build_native(case.render(), redact=False)
+    if error := find_error(native):
         yield RowFailure(case.name, "libyang", error)
-    if difference := _compare_import(case, parse_native(native)):
+    if imports and (difference := _compare_import(case, parse_native(native, None, case.profile))):
         yield RowFailure(case.name, "import", difference)
 
 
@@ -69,7 +73,7 @@ def check_on_device(batch: list[RowCase], server: Netconfd) -> list[RowFailure]:
 def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
     if server.read() is not None:
         server.reset()
-    device, configuration = ManagedDevice(server, case.release), case.build_configuration()
+    device, configuration = ManagedDevice(server, case.profile), case.build_configuration()
     try:
         is_applied = device.apply(configuration)
         if changes := device.plan(configuration).changes:
@@ -77,7 +81,7 @@ def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
         if not is_applied:
             return "the device does not show the plan"
         # The plan compares no secrets and no write-only values, which netconfd does return.
-        if missing := _list_nodes(_render(case)) - _list_nodes(parse_native(server.read())):
+        if missing := _list_nodes(case.render()) - _list_nodes(parse_native(server.read(), None, case.profile)):
             return f"not read back: {min(missing)}"
         return None if device.apply({}) else "the device does not show the removal"
     except GitopsError as error:
@@ -85,11 +89,11 @@ def _find_device_problem(case: RowCase, server: Netconfd) -> str | None:
 
 
 def _compare_import(case: RowCase, observed: ConfigNode) -> str | None:
-    imported = import_configuration(observed, release=case.release, keep_secrets=True).configuration
-    difference = _list_nodes(observed) ^ _list_nodes(render_configuration(imported, release=case.release))
+    imported = import_configuration(observed, **asdict(case.profile), keep_secrets=True).configuration
+    difference = _list_nodes(observed) ^ _list_nodes(case.render(imported))
     if difference:
         return f"{min(difference)} differs in {imported}"
-    if _has_secret(observed) and not import_configuration(observed, release=case.release).secret_pointers:
+    if _has_secret(observed) and not import_configuration(observed, **asdict(case.profile)).secret_pointers:
         return f"a secret stays in {imported}"
     return None
 
@@ -98,12 +102,10 @@ def _has_secret(node: ConfigNode) -> bool:
     return node.secret or any(_has_secret(child) for child in node.children.values())
 
 
-def _render(case: RowCase) -> ConfigNode:
-    return render_configuration(case.build_configuration(), release=case.release)
-
-
 def _has_errors(case: RowCase) -> bool:
-    return any(item.severity == "error" for item in validate_configuration(case.build_configuration()))
+    return any(
+        item.severity == "error" for item in validate_configuration(case.build_configuration(), **asdict(case.profile))
+    )
 
 
 def _list_nodes(node: ConfigNode, path: str = "") -> set[str]:

@@ -4,13 +4,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.syntax import Condition
 from gitops_ctl.iosxe.mapping.table import Shape, load_table
+from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 
 Key: TypeAlias = tuple[str, ...]
 """Data keys from the top, without list levels: each list has one item, repeated as often as its key `#` says."""
-
-RELEASE_KEY: Key = ("@release",)
 
 
 @dataclass(frozen=True)
@@ -28,10 +29,12 @@ class RowCase:
     lists: Mapping[Key, bool] = field(default_factory=dict)
     conditions: tuple[tuple[Key, Condition], ...] = ()
     problem: str = ""
+    profile: Profile = field(default_factory=Profile)
 
-    @property
-    def release(self) -> str:
-        return self.values.get(RELEASE_KEY, "")
+    def render(self, configuration: dict[str, Any] | None = None) -> DesiredConfig:
+        """Render the case, or other data, for the case's profile."""
+        data = self.build_configuration() if configuration is None else configuration
+        return render_configuration(data, release=self.profile.release, platform=self.profile.platform)
 
     def build_configuration(self) -> dict[str, Any]:
         nested: dict[str, Any] = {}
@@ -39,7 +42,6 @@ class RowCase:
             mapping = nested
             for step in key:
                 mapping = mapping.setdefault(step, {})
-        nested.pop(RELEASE_KEY[0], None)
         return {name: self._build_data((name,), below, load_table(name).shape) for name, below in nested.items()}
 
     def _build_data(self, key: Key, below: dict[str, Any], shape: Shape) -> Any:
@@ -66,5 +68,7 @@ class RowCase:
             if any(mine.get(key, value) != value for key, value in theirs.items()):
                 return None
         conditions = tuple(dict.fromkeys((*self.conditions, *other.conditions)))
-        merged = RowCase(self.name, {**self.values, **other.values}, {**self.lists, **other.lists}, conditions)
+        merged = RowCase(
+            self.name, {**self.values, **other.values}, {**self.lists, **other.lists}, conditions, profile=self.profile
+        )
         return merged if merged.meets_conditions() else None

@@ -8,14 +8,20 @@ import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from pyang import context, repository, statements, yang_parser
 
+from tools.yang.module_sets import read_module_sets
+
 _PREFIX = "Cisco-IOS-XE-"
 _STATUS = re.compile(r"^\s*status (deprecated|current);\n", re.MULTILINE)
+# Siblings that exclude each other with `when`: OSPF traps and pseudowires in 17.9, IS-IS distribute lists up to 17.12.
+_CYCLIC_WHEN = re.compile(
+    r"when 'not ?\(\.\./(enable\)|source/template/type/pseudowire\)|(gateway-or-prefix/options|route-map/name)\) and .*)';"
+)
 
 # netconfd cannot hold two siblings of one name from different modules: (module, keyword, name, grouping or any).
 _NAME_CLASHES = (
@@ -33,10 +39,14 @@ _NAME_CLASHES = (
 
 @dataclass(frozen=True, slots=True)
 class YangModules:
-    """A directory of YANG files, and the modules to load from it with imports first."""
+    """A directory of YANG files, and the modules to load from it with imports first.
+
+    A module that `features` does not list has all its features.
+    """
 
     directory: Path
     load_order: tuple[str, ...]
+    features: Mapping[str, frozenset[str]] = field(default_factory=dict)
 
 
 def find_modules(root: Path) -> YangModules:
@@ -48,6 +58,16 @@ def find_modules(root: Path) -> YangModules:
     return YangModules(native.parent, tuple(order.read_text().split()))
 
 
+def find_platform_modules(directory: Path, platform: str) -> YangModules:
+    """Return the configuration modules, deviations and features that a platform implements in one release."""
+    implemented = read_module_sets(directory)[platform]
+    present = {file.stem for file in directory.glob(f"{_PREFIX}*.yang") if not re.search("-(oper|rpc)$", file.stem)}
+    names = sorted(
+        present & implemented.keys(), key=lambda name: (name.endswith("-deviation"), name != f"{_PREFIX}features", name)
+    )
+    return YangModules(directory, tuple(names), {name: implemented[name] - {""} for name in names})
+
+
 def copy_for_netconfd(modules: YangModules) -> YangModules:
     """Copy the modules without the statements that netconfd cannot load or evaluates wrongly."""
     # netconfd brings its own revisions of the IETF modules.
@@ -56,9 +76,11 @@ def copy_for_netconfd(modules: YangModules) -> YangModules:
 
 
 def copy_for_libyang(modules: YangModules) -> YangModules:
-    """Copy the modules without `status`: current nodes refer to deprecated ones, which libyang refuses."""
+    """Copy the modules without what libyang refuses: `status`, as current nodes refer to deprecated ones, and cycles."""
     files = sorted(modules.directory.glob("*.yang"))
-    return YangModules(_copy_once("libyang", files, lambda text: _STATUS.sub("", text)), modules.load_order)
+    return replace(
+        modules, directory=_copy_once("libyang", files, lambda text: _CYCLIC_WHEN.sub("", _STATUS.sub("", text)))
+    )
 
 
 def _copy_once(judge: str, files: list[Path], patch: Callable[[str], str]) -> Path:
