@@ -20,6 +20,8 @@ CAMPUS_STORY = (
     "control plane: Kubernetes v",
     "3 created, 0 changed",
     "access-c1 has VLANs 10 (users), 20 (voice)",
+    "access-a1 runs 17.12 and has trunk/allowed/vlan/vlans = 10-99",
+    "access-b1 runs 17.15 and has trunk/allowed/vlan-v2/vlan-choices/vlans = 10-99",
     "access-c1 has VLANs 10 (users), 20 (voice), 30 (printers)",
     "DriftDetected access-b1",
     "DriftRepaired access-b1",

@@ -13,7 +13,9 @@ iosxe:
             - type: TenGigabitEthernet
               id: 1/1/1
               description: uplink of building ${building}
-              switchport: {mode: trunk}
+              switchport:
+                mode: trunk
+                trunk_allowed_vlans: {vlans: {ranges: [{from: 10, to: 99}]}}
 
   interface_groups:
     - name: desk

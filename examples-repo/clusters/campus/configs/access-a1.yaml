@@ -15,7 +15,7 @@ spec:
     modelVersion: 1.0.0
     resolved: true
     exporter: gitops-ctl
-    digest: sha256:a14bb282d98802412f0d0e0da4d00582af54740615ca50b4aa2be290fb805749
+    digest: sha256:650b892d80a9c3d8b2c0917ed406c32767ad5e9b807bb184d13905cdaf6c1c7d
   source:
     inline:
       access_lists:
@@ -73,6 +73,11 @@ spec:
             description: uplink of building A
             switchport:
               mode: trunk
+              trunk_allowed_vlans:
+                vlans:
+                  ranges:
+                    - from: 10
+                      to: 99
       line:
         vtys:
           - access_classes:

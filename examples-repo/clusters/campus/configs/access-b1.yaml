@@ -15,7 +15,7 @@ spec:
     modelVersion: 1.0.0
     resolved: true
     exporter: gitops-ctl
-    digest: sha256:87dd5f3613f22f604ce6c10e33029b0ab2333269d292ea0764050742229e8a70
+    digest: sha256:0a8e34e0343d7d30ed2be1a15b1c6f420e255b91a3850c866835e6d289922c8e
   source:
     inline:
       access_lists:
@@ -73,6 +73,11 @@ spec:
             description: uplink of building B
             switchport:
               mode: trunk
+              trunk_allowed_vlans:
+                vlans:
+                  ranges:
+                    - from: 10
+                      to: 99
       line:
         vtys:
           - access_classes:

@@ -15,7 +15,7 @@ spec:
     modelVersion: 1.0.0
     resolved: true
     exporter: gitops-ctl
-    digest: sha256:b71a1938c55abd8cbe3218415dc5232b3b5219cbf85270585713c8a91cc2d9c6
+    digest: sha256:ac409f263a2549bd1830719209a9f8563a23c1cd072b36c8e39e962ec318ff31
   source:
     inline:
       access_lists:
@@ -113,6 +113,11 @@ spec:
             description: uplink of building C
             switchport:
               mode: trunk
+              trunk_allowed_vlans:
+                vlans:
+                  ranges:
+                    - from: 10
+                      to: 99
       line:
         vtys:
           - access_classes:

@@ -36,6 +36,8 @@ _TEAM: Final = Team(
     },
 )
 _CONFIGS: Final = f"/apis/{CONFIG_API_VERSION}/namespaces/{DEVICE_NAMESPACE}/iosxeconfigs"
+_RELEASES: Final = {"a": "17.12", "b": "17.15", "c": "17.15"}
+"""By zone. The two releases have different YANG nodes for the VLANs of a trunk."""
 _WORKER_ADDRESS: Final = "203.0.113.10"
 """The worker's address as the switches see it, inside the example's management network."""
 
@@ -70,8 +72,9 @@ async def start_campus(env: DemoEnvironment) -> CampusDriver:
     repository = create_plain_repository(env, _TEAM, name="network")
     env.write_line(f"Git server: {repository.url}")
     server = env.stack.enter_context(SwitchServer())
-    switches = {switch.name: switch for switch in (_add_switch(server, repository, zone) for zone in "abc")}
-    env.write_line(f"switches: {', '.join(switches)}, simulated, with NETCONF over SSH")
+    switches = {switch.name: switch for switch in (_add_switch(server, repository, zone) for zone in _RELEASES)}
+    names = (f"{name} (IOS XE {release})" for name, release in zip(switches, _RELEASES.values(), strict=True))
+    env.write_line(f"switches: {', '.join(names)}, simulated, with NETCONF over SSH")
     repository.copy(f"{_TEAM.directory}/policy")
     await repository.publish("Add the switches and the fleet policy", cluster)
     login = {key: value.decode() for key, value in server.build_credentials().items()}
@@ -89,6 +92,7 @@ def _add_switch(server: SwitchServer, repository: DemoRepository, zone: str) -> 
         get_str(device, "metadata", "name"),
         serial=get_str(spec, "physicalIdentity"),
         management=ManagementPath(address=get_str(spec, "address"), client_address=_WORKER_ADDRESS),
+        release=_RELEASES[zone],
     )
     endpoint = server.add(switch)
     kept = {name: value for name, value in spec.items() if name not in ("username", "gnoi")}

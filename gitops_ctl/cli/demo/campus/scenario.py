@@ -22,6 +22,8 @@ _FIRST_VLANS: Final = {"10": "users", "20": "voice"}
 _ALL_VLANS: Final = {**_FIRST_VLANS, "30": "printers"}
 _EDITED_SWITCH: Final = "access-b1"
 _VLAN_NAMESPACE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-vlan"
+_ALLOWED_VLANS: Final = {"17.12": "vlan/vlans = 10-99", "17.15": "vlan-v2/vlan-choices/vlans = 10-99"}
+"""Where each release has the VLANs of the uplink."""
 
 
 class CampusScenario:
@@ -45,6 +47,7 @@ class CampusScenario:
         await self._wait_until_in_sync()
         self._show_configs()
         self._require_vlans(_FIRST_VLANS)
+        await self._require_trunks()
 
     async def add_vlan(self) -> None:
         self._edit(_ACCESS_FILE, _VOICE_VLAN, _VOICE_VLAN + "            - {id: 30, name: printers}\n")
@@ -156,6 +159,14 @@ class CampusScenario:
             self._demo.show(f"{name} has VLANs {', '.join(f'{number} ({label})' for number, label in vlans.items())}")
             require(vlans == expected, f"{name} does not have the declared VLANs")
 
+    async def _require_trunks(self) -> None:
+        demo, configs = self._demo, await self._demo.list_configs()
+        demo.show("The VLANs of the uplink are declared once. Each switch has them in the YANG model of its release:")
+        for name, switch in demo.switches.items():
+            release, allowed = get_str(configs[name], "status", "deviceRelease"), _read_allowed_vlans(switch)
+            demo.show(f"{name} runs {release} and has trunk/allowed/{allowed}")
+            require(allowed == _ALLOWED_VLANS.get(release), f"{name} does not have the trunk of its release")
+
     def _read_running(self) -> dict[str, bytes]:
         return {name: etree.tostring(_read_native(switch)) for name, switch in self._demo.switches.items()}
 
@@ -181,6 +192,18 @@ def _read_native(switch: SimulatedSwitch) -> etree._Element:
     native = switch.read()
     assert native is not None
     return native
+
+
+def _read_allowed_vlans(switch: SimulatedSwitch) -> str:
+    """Return the leaves below the uplink's `trunk/allowed`, as `path = value`."""
+    allowed = _read_native(switch).iterfind(".//{*}switchport-config//{*}trunk/{*}allowed")
+    return ", ".join(leaf for element in allowed for leaf in _list_leaves(element))
+
+
+def _list_leaves(parent: etree._Element) -> Iterator[str]:
+    for child in parent:
+        name = etree.QName(child).localname
+        yield from (f"{name}/{leaf}" for leaf in _list_leaves(child)) if len(child) else (f"{name} = {child.text}",)
 
 
 def _read_vlans(switch: SimulatedSwitch) -> dict[str, str]:
