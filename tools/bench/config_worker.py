@@ -1,18 +1,21 @@
 """One network worker that configures a fleet: its memory, and what a check of an unchanged device costs.
 
 The worker is the product's own process on a real API server. The manager creates Leases and rights and is then stopped,
-so that the benchmark can grant every device at once. The switches are simulators behind SSH in this process.
+so that the benchmark can grant every device at once. The switches are simulators behind SSH in this process,
+in equal shares of every supported release.
 """
 
 import time
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
+from itertools import cycle
 from typing import Any
 
 import aiohttp
 
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.iosxe.mapping.profile import RELEASES
 from gitops_ctl.local.processes import ProcessGroup
 from gitops_ctl.local.simulators.iosxe.server import SwitchServer
 from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
@@ -24,18 +27,21 @@ from tools.bench.idle_fleet import OPTIONS, free_address, until
 from tools.bench.process import cpu_s, rss_mib
 from tools.bench.real_fleet import RealFleet, count_observations
 
-MAX_MEMORY_MIB = 300
+MAX_MEMORY_MIB = 250
 _BINDING = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-config-status"
 _PROCESS = "worker-network"
 _VLANS = range(10, 60)
 _PORTS = range(1, 49)
+_UPLINKS = _PORTS[-2:]
+"""Trunks, whose nodes differ between the releases."""
 
 
 async def measure_config_worker(report: Report, made: BenchEnvironment, *, devices: int) -> None:
     """Apply an access switch's configuration to every device, then check each of them once more."""
     site = Site(1, devices)
     names = [tree["metadata"]["name"] for tree in site.devices()]
-    switches = [SimulatedSwitch(name, serial=serial(name)) for name in names]
+    releases = dict(zip(names, cycle(RELEASES)))
+    switches = [SimulatedSwitch(name, serial=serial(name), release=releases[name]) for name in names]
     configs = f"/apis/config.cisco.vk/v1alpha1/namespaces/{site.spaces[0]}/iosxeconfigs"
     async with AsyncExitStack() as stack:
         server, family = stack.enter_context(SwitchServer()), ProcessGroup()
@@ -48,8 +54,10 @@ async def measure_config_worker(report: Report, made: BenchEnvironment, *, devic
         metrics = await _start_worker(made, family, site.spaces[0])
         in_sync = f'gitops_ctl_device_worker_configs{{phase="InSync"}} {devices}.0'
         await until(lambda: _has_metric(metrics, in_sync), "every device is in sync", limit_s=900.0, poll_s=1.0)
-        what = f"worker that configures {devices} devices with {len(_PORTS)} ports and {len(_VLANS)} VLANs"
+        what = f"worker that configures {devices} devices of {len(RELEASES)} releases with {len(_PORTS)} ports"
+        what += f" and {len(_VLANS)} VLANs"
         report.add(Figure(f"{what}, first apply", "s", (time.monotonic() - began,)))
+        await _require_releases(made, configs, releases)
         pid = family.pids[_PROCESS]
         used_s = cpu_s(pid)
         requests = await _check_all(made, configs, switches, metrics)
@@ -72,13 +80,20 @@ async def _install_fleet(made: BenchEnvironment, site: Site) -> None:
     await made.stop_manager()
 
 
+async def _require_releases(made: BenchEnvironment, configs: str, releases: dict[str, str]) -> None:
+    items: Any = (await made.client.list_all(configs)).items
+    if {tree["metadata"]["name"]: tree["status"].get("deviceRelease") for tree in items} != releases:
+        raise RuntimeError("the worker did not use the release of every device")
+
+
 async def _declare(made: BenchEnvironment, configs: str, name: str) -> None:
+    trunk = {"mode": "trunk", "trunk_allowed_vlans": {"vlans": {"ids": list(_VLANS)}}}
     ports = [
         {
             "type": "GigabitEthernet",
             "id": f"1/0/{port}",
             "description": f"desk {port} of {name}",
-            "switchport": {"mode": "access", "access_vlan": _VLANS[port]},
+            "switchport": trunk if port in _UPLINKS else {"mode": "access", "access_vlan": _VLANS[port]},
         }
         for port in _PORTS
     ]

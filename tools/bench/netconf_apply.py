@@ -50,7 +50,7 @@ async def measure_apply(directory: Path, report: Report, *, sizes: list[tuple[in
             )
             name, ours = f"apply {vlans} VLANs and {ports} ports", tuple(seconds["ours"])
             note = "netconfd" if isinstance(device, Netconfd) else "simulator"
-            for other, bound in (("bare ncclient", 1.5), ("Ansible netconf_config", 1.0)):
+            for other, bound in (("bare ncclient", 1.3), ("Ansible netconf_config", 1.0)):
                 target = Target(bound, of_ratio=True)
                 report.add(Figure(name, "s", ours, tuple(seconds[other]), other, target=target, note=note))
 
