@@ -98,8 +98,9 @@ async def build_program(
     package = recipe.programs[program]
     environment = {**recipe.environment, "GOTMPDIR": str(temporary)}
     stale = "{{if .Stale}}{{.ImportPath}}{{end}}"
-    # The linker leaves debugging information out (-w), so the compiler need not write it.
-    compiling = (*recipe.tag_arguments, "-gcflags=all=-dwarf=false")
+    # The linker leaves debugging information out (-w), so the compiler need not write it. Without inlining (-l) it
+    # needs about a quarter less time, and these programs carry little load.
+    compiling = (*recipe.tag_arguments, "-gcflags=all=-dwarf=false -l")
     list_command = (str(go.program), "list", *compiling, "-deps", "-f", stale, package)
     total = downloaded = 0
     async for line in _run(list_command, recipe.directory, environment):
