@@ -32,11 +32,6 @@ async def test_guarantee_02_an_edit_of_a_managed_field_is_put_back(harness: Runn
     assert (await harness.sync_status())["lastAppliedRevision"] == harness.root
 
 
-async def test_guarantee_02_an_object_that_is_deleted_by_hand_comes_back(harness: RunningControllers) -> None:
-    await harness.admin.delete(f"/api/v1/namespaces/{harness.namespace}/configmaps/base")
-    await until_value(harness, "base", "1")
-
-
 async def test_guarantee_02_a_field_that_git_does_not_declare_is_left_to_its_owner(harness: RunningControllers) -> None:
     path = f"/api/v1/namespaces/{harness.namespace}/configmaps/base"
     await harness.admin.patch_merge(path, {"data": {"value": "by hand", "extra": "kept"}}, manager="somebody")

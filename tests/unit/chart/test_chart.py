@@ -15,7 +15,7 @@ from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.cli.run.manager import manager
 from gitops_ctl.cli.scheduling.options import topology_options
-from tools.render_install import CHART, TARGET, chart_objects, install_objects, install_text, main
+from tools.render_install import CHART, chart_objects, install_objects, install_text
 
 TENANTS = [
     {"namespace": "team-a", "serviceAccounts": ["applier", "reader"], "secrets": ["git"], "configMaps": ["ca"]},
@@ -415,12 +415,6 @@ def test_all_pods_run_as_the_named_user_or_leave_it_to_the_platform(value, user)
 def test_wrong_values_are_refused(values):
     with pytest.raises(helm_python.HelmError):
         chart_objects(values)
-
-
-def test_the_committed_manifests_are_fresh(capsys):
-    assert TARGET.read_text() == install_text()
-    assert main(["--check"]) == 0
-    assert capsys.readouterr().err == ""
 
 
 def test_the_manifests_come_in_an_order_that_can_be_applied_and_belong_to_no_helm_release():

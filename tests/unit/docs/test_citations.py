@@ -1,6 +1,7 @@
 """Code and documentation cite only what a reader of the repository can open."""
 
 import re
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).parents[3]
@@ -10,6 +11,11 @@ REPOSITORY_PATH = re.compile(r"(?<![\w./-])((?:gitops_ctl|tests|tools|docs)/[\w/
 SECTION_NUMBER = re.compile(r"\b[Ss]ections? \d")
 # Docstrings and comments. Other strings may name the files of a repository under test.
 PYTHON_PROSE = re.compile(r'(?ms)^ *r?""".*?"""|(?:^| )# [^\n]*')
+
+
+@cache
+def list_prose():
+    return list(read_prose())
 
 
 def read_prose():
@@ -25,7 +31,7 @@ def read_prose():
 
 def test_cited_files_exist():
     missing = []
-    for path, text in read_prose():
+    for path, text in list_prose():
         # The links of Markdown pages are relative, and test_pages.py checks them.
         cited = REPOSITORY_PATH.findall(text) + ([] if path.suffix == ".md" else MARKDOWN_NAME.findall(text))
         missing += [
@@ -39,7 +45,7 @@ def test_cited_files_exist():
 def test_section_numbers_belong_to_a_public_standard():
     cited = [
         f"{path.relative_to(ROOT)}: {line.strip()}"
-        for path, text in read_prose()
+        for path, text in list_prose()
         for line in text.splitlines()
         if SECTION_NUMBER.search(line) and not re.search(r"RFC \d+|FIPS|YAML 1", line)
     ]

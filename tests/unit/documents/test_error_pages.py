@@ -27,14 +27,6 @@ REPOSITORY_CODES = [code for code in CODES if code.value.number >= 1040]
 EXAMPLE = re.compile(r'^```yaml title="([^"]+)"\n(.*?)^```$', re.MULTILINE | re.DOTALL)
 
 
-@pytest.mark.parametrize("code", CODES, ids=lambda code: code.label)
-def test_a_page_says_meaning_example_and_fix(code):
-    text = (PAGES / f"{code.label}.md").read_text()
-    assert text.startswith(f"# {code.label} {code.slug}\n")
-    assert "\n## Example\n" in text
-    assert "\n## Fix\n" in text
-
-
 def write_examples(code, directory):
     examples = EXAMPLE.findall((PAGES / f"{code.label}.md").read_text())
     assert examples

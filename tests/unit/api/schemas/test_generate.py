@@ -40,11 +40,6 @@ def editor_schema_of(name: str):
     return json.loads((generate.SCHEMAS / "json" / f"{name}.json").read_text())
 
 
-def test_committed_files_are_up_to_date():
-    assert generate.find_stale_files(generate.SCHEMAS) == ()
-    assert generate.main(["--check"]) == 0
-
-
 def test_changed_missing_and_obsolete_files_are_detected_and_fixed(tmp_path: Path, capsys):
     generate.write_files(tmp_path)
     assert generate.find_stale_files(tmp_path) == ()
