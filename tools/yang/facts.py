@@ -166,6 +166,7 @@ def _read_forms(node: MergedNode, store_type: Callable[[tuple[YangType, ...]], s
             "default": resolve_default(source, platform),
             "cases": source.place.cases,
             "user_ordered": source.get("ordered-by") == "user",
+            "obsolete": source.get("status") == "obsolete",
         }
 
     return {

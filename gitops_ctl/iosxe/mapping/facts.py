@@ -57,6 +57,7 @@ class NodeRecord(msgspec.Struct, omit_defaults=True):
     default: str | None = None
     cases: tuple[tuple[str, str], ...] = ()
     user_ordered: bool = False
+    obsolete: bool = False
     secret: bool = False
     compare: str = ""
     missing: str = ""
@@ -93,6 +94,7 @@ class YangNode:
     default: str | None = None
     cases: tuple[tuple[str, str], ...] = ()
     user_ordered: bool = False
+    obsolete: bool = False
     secret: bool = False
     compare: str = ""
     children: Mapping[str, "YangNode"] = field(default_factory=dict, repr=False)
@@ -144,7 +146,8 @@ def _load_native(release: str, platform: str) -> YangNode:
             children: dict[str, YangNode] = {}
             missing: dict[str, YangNode] = {}
             for name, child_id in record.children.items():
-                below = present - select_targets(stored.nodes[child_id].missing)
+                words = stored.nodes[child_id].missing
+                below = present - select_targets(words) if words else present
                 (missing if below.isdisjoint(targets) else children)[name] = build(child_id, below)
             forms = _list_forms(record, targets)
             identity = (node_id, forms, *children.values(), None, *missing.values())
@@ -152,7 +155,9 @@ def _load_native(release: str, platform: str) -> YangNode:
             built[node_id, present] = node
         return node
 
-    return build(stored.root, frozenset(TARGETS))
+    native = build(stored.root, frozenset(TARGETS))
+    built.clear()  # `build` refers to itself, which would keep this until a full garbage collection
+    return native
 
 
 @cache
@@ -191,6 +196,7 @@ def _build_node(
         default=newest.default if all(form.default == newest.default for form in forms) else None,
         cases=newest.cases,
         user_ordered=newest.user_ordered,
+        obsolete=newest.obsolete,
         secret=newest.secret,
         compare=newest.compare,
         children=children or _NO_NODES,

@@ -15,20 +15,25 @@ def is_chosen(variant: Row | Group, base: Sequence[ConfigNode]) -> bool:
 
 
 def choose_form(forms: Sequence[PathTemplate], base: Sequence[ConfigNode]) -> PathTemplate:
-    """Return the first path that exists. If none does, the first one is rendered, and then refused by its key."""
-    return next((path for path in forms if has_path(path, base)), forms[0])
+    """Return the first path that exists; an obsolete one, which a device need not implement, only if no other does.
+
+    If none exists, the first one is rendered, and then refused by its key.
+    """
+    current = (path for path in forms if has_path(path, base, allow_obsolete=False))
+    return next(current, None) or next((path for path in forms if has_path(path, base)), forms[0])
 
 
-def has_path(path: PathTemplate, base: Sequence[ConfigNode]) -> bool:
+def has_path(path: PathTemplate, base: Sequence[ConfigNode], *, allow_obsolete: bool = True) -> bool:
     """Return True if the release and platform have a node that the path can name."""
-    return _has_steps(base[0 if path.absolute else -1 - path.up].schema, path.steps)
+    return _has_steps(base[0 if path.absolute else -1 - path.up].schema, path.steps, allow_obsolete)
 
 
 @lru_cache(maxsize=4096)
-def _has_steps(node: YangNode, steps: tuple[PathStep, ...]) -> bool:
+def _has_steps(node: YangNode, steps: tuple[PathStep, ...], allow_obsolete: bool) -> bool:
     return not steps or any(
         steps[0].name.match(name) is not None
         and steps[0].keys.keys() == set(child.keys)
-        and _has_steps(child, steps[1:])
+        and (allow_obsolete or not child.obsolete)
+        and _has_steps(child, steps[1:], allow_obsolete)
         for name, child in node.children.items()
     )

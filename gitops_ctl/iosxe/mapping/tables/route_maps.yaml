@@ -21,7 +21,7 @@ entries:
     ipv6_next_hop_access_lists: ipv6/next-hop/access-list
     ipv6_next_hop_prefix_lists: ipv6/next-hop/prefix-list
     local_preferences: {$items: bgp-route-map-match/local-preference/values}
-    tags: {$items: tag/tag_value}
+    tags: {$first: [{$items: tag/tag_value}, {$items: tag/tag-val}]}
     track: track
     route_type:
       external: route-type/external
@@ -70,8 +70,8 @@ entries:
     ipv4_next_hop_self: ip/next-hop/self
     ipv4_next_hop_unchanged: ip/next-hop/unchanged
     ipv4_qos_group: ip/qos-group/qos-id
-    ipv6_addresses: {$items: ipv6/address/prefix-list}
-    ipv6_default_global_next_hop: ipv6/default/global/next-hop
+    ipv6_addresses: {$first: [{$items: ipv6/address/prefix-list}, {$items: ipv6/address/plist}]}
+    ipv6_default_global_next_hop: {$first: [ipv6/default/global/next-hop, ipv6/default/global/next-hop-address]}
     ipv6_default_next_hop_addresses: {$items: ipv6/default/next-hop/ipv6}
     ipv6_next_hop_addresses: {$items: ipv6/next-hop/ipv6}
     level_1: level/level-1
@@ -85,6 +85,6 @@ entries:
     metric_reliability: metric/values/reliability
     metric_type: metric-type
     metric_value: metric/values/value
-    tag: tag/tag-val
+    tag: {$first: [tag/tag-val, tag-val]}
     vrf: vrf
     weight: bgp-route-map-set/weight

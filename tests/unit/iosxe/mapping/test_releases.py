@@ -84,6 +84,13 @@ def test_a_release_gets_its_own_form_and_imports_it(data, old, new):
         assert (imported.configuration, imported.unmapped) == (data, ())
 
 
+@pytest.mark.parametrize(("release", "parent"), [("17.15", "tag"), ("17.18", "set")])
+def test_an_obsolete_form_gives_way_to_its_successor(release, parent):
+    data = {"route_maps": [{"name": "a", "entries": [{"seq": 10, "operation": "permit", "set": {"tag": 7}}]}]}
+    (leaf,) = build_native(render_configuration(data, release=release)).iter("{*}tag-val")
+    assert leaf.getparent().tag.rpartition("}")[2] == parent
+
+
 def test_a_trunk_without_a_list_allows_all_vlans_in_the_old_form_too():
     profile = Profile("17.12", "C9000")
     device = build_native(render_configuration(build_trunk(trunk_allowed_vlans=IDS), release="17.12"))
