@@ -7,8 +7,8 @@ MAKEFLAGS += --no-print-directory
 BIN := .venv/bin
 PYTEST := $(BIN)/python -m pytest
 # Each file runs on one worker, in the order of tests/support/runner/scheduling.py. Many tests wait for a server, so there
-# are more workers than cores.
-SPREAD := -n 4 --dist loadfile --no-loadscope-reorder
+# are more workers than the two cores that this is tuned for.
+SPREAD := --dist loadfile --no-loadscope-reorder
 # A test run starts Python thousands of times, so keep bytecode even if the environment disables it.
 export PYTHONDONTWRITEBYTECODE :=
 
@@ -61,10 +61,10 @@ demo-controllers: .venv/.runtime
 
 # tests/support/runner/tiers.py says which test is in which tier.
 test: .venv/.synced
-	@$(BIN)/python -m tools.peers --quick --beside $(PYTEST) $(SPREAD) -m 'not soak' --tier quick
+	@$(BIN)/python -m tools.peers --quick --beside $(PYTEST) -n 3 $(SPREAD) -m 'not soak' --tier quick
 
 test-slow: test-tools .venv/.synced
-	@$(BIN)/python -m tools.peers --beside $(PYTEST) $(SPREAD) -m 'not soak' --tier slow
+	@$(BIN)/python -m tools.peers --beside $(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier slow
 
 # The conformance tests use one core, so they run while the slow tests' components are still being compiled.
 test-all: test-tools .venv/.synced

@@ -73,6 +73,7 @@ def _absent(node, value):
         yield from _absent(node["items"], value[0])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", FULL)
 def test_every_keyword_of_the_schema_holds_in_the_model_too(kind):
     parse(MODELS[kind], FULL[kind])

@@ -65,6 +65,7 @@ class Controllers:
         self.stopped.set()
 
 
+@pytest.mark.slow
 def test_an_idle_manager_has_every_rule_and_no_optional_controller(tmp_path):
     done = subprocess.run(
         [sys.executable, "-c", IDLE_MANAGER, str(tmp_path)], capture_output=True, text=True, check=False, timeout=120

@@ -6,6 +6,8 @@ from collections.abc import Callable, Coroutine
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID, API_VERSION, FIELD_MANAGER_CNI, ICHOR_API_VERSION
 from gitops_ctl.cni.authorization import CONSENT
 from gitops_ctl.cni.controller import CniController, CniOptions
@@ -115,6 +117,7 @@ def played(scenario: Callable[[Bench], Coroutine[Any, Any, None]]) -> None:
     run_virtually(play())
 
 
+@pytest.mark.slow
 def test_guarantee_10_a_cluster_without_a_worker_does_not_delay_another_one() -> None:
     async def scenario(bench: Bench) -> None:
         bench.publish()

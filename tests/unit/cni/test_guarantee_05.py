@@ -4,12 +4,15 @@ import inspect
 import subprocess
 import sys
 
+import pytest
+
 from gitops_ctl.cni import authorization, controller, reconciler, values_lookup
 from gitops_ctl.kube.resources import Resource
 
 FORBIDDEN = ("grpc", "google.protobuf", "gitops_ctl.talos", "gitops_ctl.netpb", "gitops_ctl.cni.worker")
 
 
+@pytest.mark.slow
 def test_guarantee_05_the_manager_loads_nothing_that_could_talk_to_a_machine() -> None:
     code = (
         "import sys; import gitops_ctl.cli.run.manager; "

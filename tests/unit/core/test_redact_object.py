@@ -24,6 +24,7 @@ def nested(leaf):
     )
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(value=VALUES, data=st.data())
 def test_H22_no_value_of_a_sensitive_member_survives_at_any_depth(value, data):

@@ -194,6 +194,7 @@ def test_what_stands_beside_a_secret_stays():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "unit", ["a.", "a://", "x://a:b", '{"password":', "password=", "-----BEGIN PRIVATE KEY-----", "eyJ"]
 )

@@ -347,6 +347,7 @@ SHAPES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @pytest.mark.parametrize("shape", SHAPES)
 def test_the_work_is_linear_in_the_size_of_the_file(shape):

@@ -82,6 +82,7 @@ def test_an_object_with_every_member_is_accepted(api: ApiServer, kind: str) -> N
     assert says(api, FULL[kind]) == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stride", [5, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
 @pytest.mark.parametrize("kind", [kind for kind in CRDS if kind not in LARGE])
 def test_every_keyword_holds(api: ApiServer, kind: str, stride: int) -> None:

@@ -284,6 +284,7 @@ async def test_guarantee_09_no_error_text_holds_the_token_or_a_query(failure):
         assert TOKEN not in "".join(traceback.format_exception(caught.value))
 
 
+@pytest.mark.slow
 async def test_a_token_with_a_line_end_never_reaches_a_header_or_a_trace():
     http = HttpxClient(clock=JumpingClock())
     async with http:

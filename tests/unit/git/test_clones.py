@@ -71,6 +71,7 @@ def test_clones_are_not_shared_between_tenants_or_addresses(cache):
     assert len(paths) == 3
 
 
+@pytest.mark.slow
 async def test_G08_a_reader_finds_every_file_while_the_clone_moves_to_new_generations(
     repo, cache, request_for, monkeypatch
 ):
@@ -124,6 +125,7 @@ async def test_G09_a_generation_lives_until_its_last_reader_is_done(repo, cache,
         cache.lease_path(old)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [130, pytest.param(10_000, marks=pytest.mark.soak)])
 async def test_G11_the_size_of_a_clone_is_bounded_over_many_fetches(repo, cache, request_for, count):
     repo.line(1)

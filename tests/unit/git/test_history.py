@@ -145,6 +145,7 @@ def seeds(count):
     return [pytest.param(seed, marks=pytest.mark.soak if seed >= count // 3 else ()) for seed in range(count)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", seeds(12))
 def test_answers_are_those_of_git_in_random_histories(repo, open_store, seed):
     dice = random.Random(seed)

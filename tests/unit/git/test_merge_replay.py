@@ -219,6 +219,7 @@ def test_a_ladder_that_would_take_longer_than_anybody_waits_is_rejected_at_once(
     assert refused.value.hint
 
 
+@pytest.mark.slow
 def test_directories_that_are_too_deep_for_any_stack_are_rejected(repo):
     def deep(content):
         tree = repo.write_object("tree", tree_bytes((0o100644, b"x", repo.write_object("blob", content))))
@@ -274,6 +275,7 @@ def replace_all(repo, files):
     return repo.commit(files)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 def test_whatever_git_merges_without_a_conflict_replays_clean(tmp_path, seed):
     dice = random.Random(seed)

@@ -82,6 +82,7 @@ async def test_a_taken_port_leads_to_another_start_with_other_ports(programs: Pr
     assert len(set(ports)) == 2
 
 
+@pytest.mark.slow
 async def test_the_supervisor_reports_a_failed_start_to_whoever_waits(programs: Programs, tmp_path: Path) -> None:
     programs.does("etcd", "print('the disk is full'); raise SystemExit(7)")
     job = SupervisorJob(tmp_path / "system", programs.binaries, ControlPlaneOptions())

@@ -87,6 +87,7 @@ async def test_the_epoch_follows_the_account_policies_and_nothing_else(monkeypat
     assert len({first, *changed, await compute("policybindings", generation=2)}) == 4
 
 
+@pytest.mark.slow
 def test_accounts_without_an_epoch_are_replaced_once_in_order() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness)
@@ -129,6 +130,7 @@ def test_the_network_account_waits_for_an_upgrade_but_the_node_account_does_not(
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("holder", "at_once", "after_expiry"),
     [
@@ -198,6 +200,7 @@ async def share_binding(harness: DeviceHarness) -> None:
 _AS_USER = {"kind": "User", "name": f"system:serviceaccount:{NAMESPACE}:{NETWORK_ACCOUNT}"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("expose", "within_s"),
     [
@@ -221,6 +224,7 @@ def test_an_exposed_account_is_replaced_without_waiting_for_a_claim(expose: Chan
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "expose",
     [

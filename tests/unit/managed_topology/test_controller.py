@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.fleet import names
 from tests.support.api.devices import a_lock
@@ -50,6 +52,7 @@ def test_a_device_becomes_a_ready_node_with_leases_and_workers() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_guarantee_08_an_idle_fleet_writes_its_due_evidence_and_nothing_else() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()

@@ -54,6 +54,7 @@ def test_the_selector_to_add_excludes_the_node():
     assert "{key: type, operator: NotIn, values: [virtual-kubelet]}" in describe_fix(key, node(**LINUX))
 
 
+@pytest.mark.slow
 def test_the_warning_is_repeated_until_the_selector_is_added():
     async def scenario(harness):
         def warned():

@@ -86,6 +86,7 @@ def test_the_workers_keep_the_other_devices_but_lose_the_secret_of_a_released_on
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_both_workers_leave_a_released_device_alone(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         harness, key = planes.harness, NamespacedName(NAMESPACE, "access-1")

@@ -28,6 +28,7 @@ UNIQUE_ITEMS = st.lists(st.fixed_dictionaries(SCALARS), max_size=12, unique_by=s
 DOCUMENTS = st.fixed_dictionaries({"items": st.lists(ITEMS, max_size=4) | UNIQUE_ITEMS}, optional={"mapping": ITEMS})
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @settings(max_examples=150)
 @given(st.lists(DOCUMENTS, min_size=2, max_size=4))

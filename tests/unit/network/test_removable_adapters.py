@@ -51,6 +51,7 @@ def run(script, *arguments):
     return done.stdout.strip()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "removed", [PACKAGES, *(pytest.param([name], marks=pytest.mark.soak) for name in PACKAGES)], ids=str
 )
@@ -58,6 +59,7 @@ def test_every_other_module_imports_without_the_packages_and_their_lines(removed
     assert run(WITHOUT, *removed) == str(len(PACKAGES) - len(removed))
 
 
+@pytest.mark.slow
 def test_only_the_parts_of_an_adapter_and_its_registration_import_them():
     paths = (path for top in ("gitops_ctl", "tests", "tools") for path in (ROOT / top).rglob("*.py"))
     imports = {
@@ -72,5 +74,6 @@ def test_only_the_parts_of_an_adapter_and_its_registration_import_them():
         assert {path for path in users if not own.search(path)} == {"gitops_ctl/app/adapters.py"}
 
 
+@pytest.mark.slow
 def test_the_manager_loads_no_client_and_nothing_unless_it_is_enabled():
     assert run(MANAGER) == "[]"

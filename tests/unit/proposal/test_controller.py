@@ -369,6 +369,7 @@ async def test_what_cannot_be_edited_waits_with_instructions_for_a_person(lab: T
     await lab.until_reason("Open")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "reason", "told"),
     [

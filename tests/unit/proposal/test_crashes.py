@@ -47,6 +47,7 @@ async def crash_at(harness: ProposalHarness, place: int) -> None:
     await harness.settle()
 
 
+@pytest.mark.slow
 async def test_a_crash_at_every_step_ends_with_one_pull_request_one_commit_and_one_push(tmp_path: Path, key: SshKey):
     points = await points_of(ProposalHarness.make(tmp_path / "dry", key=key))
     assert {call for call, _ in points} >= {
@@ -66,6 +67,7 @@ async def test_a_crash_at_every_step_ends_with_one_pull_request_one_commit_and_o
         assert harness.status.number == 1, where
 
 
+@pytest.mark.slow
 async def test_a_crash_while_a_changed_request_is_rebuilt_leaves_one_of_everything(tmp_path: Path, key: SshKey):
     async def ready(name: str) -> ProposalHarness:
         harness = ProposalHarness.make(tmp_path / name, key=key)
@@ -82,6 +84,7 @@ async def test_a_crash_while_a_changed_request_is_rebuilt_leaves_one_of_everythi
         assert "k8sServicePort" in harness.forge.pulls[1].body, where
 
 
+@pytest.mark.slow
 async def test_a_hundred_runs_with_crashes_anywhere_end_with_one_pull_request_one_commit_and_one_push(
     tmp_path: Path, key: SshKey
 ):
@@ -122,6 +125,7 @@ async def not_to_be_forced(harness: ProposalHarness) -> dict[str, str]:
     return {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("scenario", [declined_and_changed, deleted_and_asked_again, not_to_be_forced])
 @pytest.mark.parametrize("ends", [Crash, Unavailable])
 async def test_a_crash_or_an_error_on_the_way_to_the_next_name_leaves_one_open_request(

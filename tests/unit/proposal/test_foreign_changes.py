@@ -25,6 +25,7 @@ def a_persons(harness: ProposalHarness) -> int:
     return harness.forge.opened_by_person("feature", body="please look")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ended", ["", "withdrawn", "superseded", "expired", "deleted"])
 async def test_the_number_of_a_repository_that_was_restored_is_not_ours(harness: ProposalHarness, ended: str) -> None:
     await harness.run()

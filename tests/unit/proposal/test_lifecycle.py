@@ -188,6 +188,7 @@ async def test_P12_and_rule_08_what_the_base_has_already_is_never_proposed(harne
     assert (harness.git.pushes, harness.forge.pulls) == ([], {})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["merge", "squash", "rebase"])
 @pytest.mark.parametrize("keep", [True, False])
 async def test_P01_and_rule_09_merged_is_what_the_base_holds_however_it_got_there(
@@ -218,6 +219,7 @@ async def test_P04_and_rule_10_a_rebuilt_branch_is_one_commit_on_the_present_bas
     assert len(harness.forge.pulls) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("policy", "pushes"), [(RefreshPolicy.NEVER, 1), (RefreshPolicy.ON_CONFLICT, 1), (RefreshPolicy.ALWAYS, 6)]
 )
@@ -232,6 +234,7 @@ async def test_P10_and_rule_11_the_refresh_policy_says_whether_a_moved_base_is_f
     assert len(harness.git.pushes) == pushes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("policy", RefreshPolicy, ids=[policy.value for policy in RefreshPolicy])
 async def test_P10_an_open_one_is_rebuilt_on_the_present_base_on_request_once_for_each_request(
     harness: ProposalHarness, policy: RefreshPolicy

@@ -37,6 +37,7 @@ def link(lab: Tenant, path: str, target: str) -> None:
     lab.remote.commit()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("path", "target"),
     [

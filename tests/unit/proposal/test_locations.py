@@ -62,6 +62,7 @@ async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops
     assert lab.forge.pulls[1].url in told["LeftBehind"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("error", [Unavailable, Conflict])
 async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     lab: Tenant, error: type[GitopsError], monkeypatch: pytest.MonkeyPatch

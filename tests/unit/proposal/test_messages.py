@@ -219,6 +219,7 @@ def test_P15_the_diff_shows_no_neighbouring_line():
     assert diff.splitlines()[2:] == ["@@ -4 +4 @@", "-a: 1", "+a: 2"]
 
 
+@pytest.mark.slow
 def test_P15_long_texts_are_cut():
     edits = tuple((f"f{n}.yaml", YamlEdit(0, "/k", "replace", "a" * 5000, "b" * 5000)) for n in range(64))
     texts = told(why="x" * 100_000, edits=edits, notes=("n" * 9000,) * 300)

@@ -73,6 +73,7 @@ async def test_one_signed_commit_in_one_pull_request_and_then_silence(
     assert harness.commits_of(harness.branch) == 1
 
 
+@pytest.mark.slow
 async def test_a_crash_at_every_step_ends_with_one_pull_request_one_commit_and_one_push(
     tmp_path: Path, key: SshKey
 ) -> None:

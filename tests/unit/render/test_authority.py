@@ -251,6 +251,7 @@ def test_a_chart_cannot_produce_an_approval_or_a_kind_with_verbs(tmp_path: Path)
     assert site.commit("ann", {"app/templates/hidden.txt": text}) == {kind.lower(): DENIED for kind in kinds}
 
 
+@pytest.mark.slow
 def test_templates_and_values_do_not_change_a_guarded_kind(tmp_path: Path) -> None:
     files = chart("app", {"role.txt": role(verb="{{ .Values.verb }}"), "map.yaml": template("map", ".Values.text")})
     site = begin(tmp_path, files | {"values.yaml": "verb: get\ntext: a\n"}, {"helm": {"valuesFiles": ["values.yaml"]}})

@@ -58,6 +58,7 @@ def check(capsys: pytest.CaptureFixture[str], *arguments: str) -> list[tuple[str
     return errors
 
 
+@pytest.mark.slow
 def test_render_prints_the_objects_of_the_work_tree_or_a_commit(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -127,6 +128,7 @@ def list_programs() -> dict[str, str]:
     return {name: str(locate_renderer(name)) for name in ("kustomize", "helm")}
 
 
+@pytest.mark.slow
 async def test_a_pull_request_lists_the_rendered_objects_that_it_changes(pulls: CheckHarness) -> None:
     files = {"values/web.yaml": "text: b\n", "base/kustomization.yaml": kustomization("map.yaml", namePrefix="new-")}
     head = pulls.head(files, signer=pulls.team["ann"])

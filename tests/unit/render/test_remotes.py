@@ -157,6 +157,7 @@ def test_dependencies_and_helm_charts_and_files_need_pins(site: Site) -> None:
     assert site.render({"kustomize": {}, **site.find_pins({"kustomize": {}})}) == {"remote": "1", "web": "inline"}
 
 
+@pytest.mark.slow
 def test_a_git_base_stays_at_its_pinned_commit(site: Site, tmp_path: Path) -> None:
     upstream = RepoBuilder(tmp_path / "served" / "base.git")
     upstream.git("config", "uploadpack.allowReachableSHA1InWant", "true")

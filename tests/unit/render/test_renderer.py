@@ -65,6 +65,7 @@ def list_held(documents: DocumentSet) -> dict[str, ErrorCode]:
     return {name.name: problem.code for name, problem in documents.held.items()}
 
 
+@pytest.mark.slow
 def test_the_output_equals_that_of_kustomize_with_its_own_helm_support(checkout: Checkout) -> None:
     charts = [{"name": "web", "releaseName": "web", "valuesFile": "values.yaml", "valuesInline": {"b": "inline"}}]
     files = {
@@ -239,6 +240,7 @@ def test_a_failure_has_the_programs_message_and_is_cached_for_a_while(checkout: 
     assert (checkout.fail({}, HELM), checkout.renderer.renders) == (message, 2)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "limits", "cause"),
     [

@@ -274,6 +274,7 @@ def test_a_receipt_whose_activation_was_claimed_is_not_given_up() -> None:
     assert output == "the activation of edge-1 was claimed by upgrade child"
 
 
+@pytest.mark.slow
 async def test_prepared_devices_are_activated_one_after_the_other() -> None:
     harness = RolloutSimulation(strategy="PrepareOnly", decides=True)
     await harness.finish()

@@ -74,6 +74,7 @@ def test_a_rollout_waits_while_a_configuration_write_fills_the_budget_or_may_do_
     with_rollout_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_lock_that_a_former_manager_takes_after_the_end_is_released() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -110,6 +111,7 @@ def test_an_approval_in_the_cluster_alone_has_no_effect() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.slow
 def test_every_wait_ends_by_a_watch() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         harness.intervals = SLOW
@@ -178,6 +180,7 @@ def test_guarantee_08_while_there_is_no_rollout_one_kind_is_watched_and_nothing_
     with_rollout_harness(scenario)
 
 
+@pytest.mark.slow
 def test_guarantee_08_a_rollout_that_waits_writes_nothing() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

@@ -359,6 +359,7 @@ async def test_a_reconcile_that_was_killed_is_ended_by_the_next_one(campaign: Pi
     assert len(campaign.harness.ledger.reservations) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("outcome", ["DeviceRetired", "OutcomeVerifiedByHand"])
 @pytest.mark.parametrize("writes", [1, 2, 3, 4, 5], ids=["locked", "reserved", "with a leaf", "bound", "pending"])
 async def test_two_people_end_a_lost_journal_wherever_the_admission_stood(

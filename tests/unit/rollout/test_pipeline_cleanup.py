@@ -2,6 +2,8 @@
 
 from collections.abc import Callable
 
+import pytest
+
 from gitops_ctl.cli.rollout.blocks import LiveRollout, build_cancel
 from gitops_ctl.cli.rollout.reader import RolloutReader
 from gitops_ctl.fleet.upgrade import Upgrade, decode_upgrade
@@ -92,6 +94,7 @@ async def test_D04_taking_an_older_rollout_back_leaves_the_newer_one_its_device(
     assert (rollout.harness.lock(), rollout.harness.ledger) == held
 
 
+@pytest.mark.slow
 async def test_an_activation_that_failed_and_is_settled_frees_its_device() -> None:
     harness = RolloutSimulation(1, strategy="PrepareOnly", decides=True).set_switch("edge-1", failing=[NEW])
     await harness.finish()

@@ -4,6 +4,8 @@ import copy
 from collections import Counter
 from typing import Any
 
+import pytest
+
 from gitops_ctl.app.metrics import measure_scheduling
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.telemetry.metrics import Metrics
@@ -116,6 +118,7 @@ def test_a_reconcile_that_could_not_see_everything_is_made_up_for() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.slow
 def test_kueue_that_is_removed_and_installed_again_is_served_again() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         await hall(harness)

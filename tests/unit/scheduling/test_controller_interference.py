@@ -137,6 +137,7 @@ def test_a_status_that_another_client_wrote_is_evaluated_again() -> None:
     with_harness(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("plural", ["nodefeatures", "nodes", "topologies", "resourceflavors", "clusterqueues"])
 def test_work_continues_when_an_admission_rule_stops_refusing(plural: str) -> None:
     def refuse(call: ApiRequest, _side: Side) -> bool:

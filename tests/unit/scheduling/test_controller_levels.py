@@ -49,6 +49,7 @@ def play(before: Levels, arm: dict[str, Any], scenario: Callable[[Simulation], A
     run_virtually(whole())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("arm", [{}, {"webhook": WEBHOOK}], ids=["configMap", "webhook"])
 @pytest.mark.parametrize(
     ("before", "after"),

@@ -106,6 +106,7 @@ def dies_at(number: int, side: Side, *, queues_only: bool) -> bool:
     return died[0]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", ["before", "after"])
 def test_it_dies_at_each_write_of_the_queue(side: Side) -> None:
     number = 1
@@ -115,6 +116,7 @@ def test_it_dies_at_each_write_of_the_queue(side: Side) -> None:
     assert number > 5
 
 
+@pytest.mark.slow
 def test_it_dies_after_each_write_to_nodes_topologies_and_flavors() -> None:
     number = 1
     while dies_at(number, "after", queues_only=False):

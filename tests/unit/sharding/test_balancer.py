@@ -139,6 +139,7 @@ def test_the_requests_of_a_shard_fit_into_its_annotations():
     assert len(str(lease["metadata"]["annotations"])) < 256 * 1024
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(20))
 async def test_no_shard_has_two_holders_when_writes_are_lost_or_delayed(seed):
     rng = random.Random(seed)

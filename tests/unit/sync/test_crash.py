@@ -94,6 +94,7 @@ class Killer:
         await self.site.start()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("after", [False, True], ids=["before the effect", "after the effect"])
 @pytest.mark.parametrize("at", range(1, WRITES))
 async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Path, at: int, after: bool) -> None:
@@ -109,6 +110,7 @@ async def test_R05_a_crash_at_any_write_changes_nothing_in_the_end(tmp_path: Pat
         assert await harness(site) == EXPECTED
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "fault", [Fault.LOST_REPLY, Fault.CONFLICT, Fault.SERVER_ERROR], ids=lambda fault: fault.name.lower()
 )

@@ -49,6 +49,7 @@ def configurations(draw: st.DrawFn) -> bytes:
     return text.replace("\n", draw(st.sampled_from(["\n", "\r\n"]))).encode()
 
 
+@pytest.mark.slow
 @given(configurations(), st.sampled_from(["enabled", "replaced"]), st.sampled_from(["v1.13", "v1.14"]))
 def test_an_edit_gives_the_mode_once_and_leaves_every_other_document_byte_for_byte(base, mode, contract):
     flow = b"cluster: {id: x}"

@@ -47,6 +47,7 @@ def _proposed_merges(scenario: TrustScenario, keys: dict[str, SoftKey], *, count
     return _commit(scenario, [root, commit], key=keys[merger], minute=count + 2, tree=tree)
 
 
+@pytest.mark.slow
 def test_a_proposer_may_merge_its_own_merges_for_as_long_as_it_likes(
     crossed: TrustScenario, keys: dict[str, SoftKey]
 ) -> None:

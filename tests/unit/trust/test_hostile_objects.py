@@ -92,6 +92,7 @@ def test_a_commit_object_above_64_KiB_is_rejected(scenario: TrustScenario, team:
     assert (verdict.verdict, verdict.accepted) == ("ObjectTooLarge", scenario.root.commit)
 
 
+@pytest.mark.slow
 def test_a_tree_that_describes_a_billion_files_is_rejected_and_not_walked(scenario: TrustScenario, team: Team) -> None:
     inner = scenario.repo.write_object("blob", b"x")
     mode = 0o100644

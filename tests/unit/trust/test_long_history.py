@@ -3,9 +3,12 @@
 from datetime import UTC, datetime
 from pathlib import Path
 
+import pytest
+
 from tests.support.trust.history import signed_history
 
 
+@pytest.mark.slow
 def test_a_long_history_is_accepted_in_passes_with_bounded_memory(tmp_path: Path) -> None:
     scenario = signed_history(tmp_path / "long", commits=300)
     scenario.now = datetime.now(UTC)

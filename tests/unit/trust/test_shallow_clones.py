@@ -61,6 +61,7 @@ def least_copy(scenario: TrustScenario, directory: Path, *, keeps_accepted: bool
     raise AssertionError
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("happen", "keeps_accepted", "verdict"),
     [

@@ -40,6 +40,7 @@ def editor_schema_of(name: str):
     return json.loads((generate.SCHEMAS / "json" / f"{name}.json").read_text())
 
 
+@pytest.mark.slow
 def test_changed_missing_and_obsolete_files_are_detected_and_fixed(tmp_path: Path, capsys):
     generate.write_files(tmp_path)
     assert generate.find_stale_files(tmp_path) == ()

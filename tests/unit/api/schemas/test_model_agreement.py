@@ -198,6 +198,7 @@ def replace(obj: Any, path: tuple[str | int, ...], value: Any) -> None:
         obj[last : last + 1] = [] if value is ABSENT else [value]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("kind", FULL)
 @given(data=st.data())
 @settings(max_examples=examples(400), deadline=None, suppress_health_check=list(HealthCheck))

@@ -55,6 +55,7 @@ def test_a_pipe_is_rejected_and_not_waited_for(command: list[str], capsys: pytes
     assert "not a regular file" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_a_file_of_very_many_documents_is_read_in_one_go() -> None:
     text = "a: 1\n---\n" * 3000 + CLUSTER
     Path("north.yaml").write_text(text)

@@ -34,6 +34,7 @@ current-context: a
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("module", "command", "arguments"),
     [("manager", "manager", []), ("cluster_worker", "worker", ["cluster"]), ("device_worker", "device", DEVICE)],
@@ -74,6 +75,7 @@ def until_said(stream: IO[str] | None, word: str) -> str:
     raise AssertionError("".join(lines))
 
 
+@pytest.mark.slow
 def test_a_running_cluster_worker_can_leave_neither_a_core_file_nor_its_memory_to_a_collector(tmp_path: Path) -> None:
     """The limit does not stop a collector that core dumps are piped to, so the dump must hold no process data."""
     kubeconfig, credentials = tmp_path / "kubeconfig", tmp_path / "credentials"

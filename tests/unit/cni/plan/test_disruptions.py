@@ -253,6 +253,7 @@ def recover(bench: PlanHarness) -> None:
             consent_anew(bench)
 
 
+@pytest.mark.slow
 @both_ways
 @pytest.mark.parametrize("histories", [4, pytest.param(500, marks=[pytest.mark.soak, pytest.mark.timeout(900)])])
 def test_whatever_disturbs_a_migration_the_rules_hold_and_it_can_be_finished(target: str, histories: int) -> None:

@@ -39,6 +39,7 @@ def test_a_restart_never_makes_a_wait_longer() -> None:
     assert clock(bench, "await-cni") == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("target", "text"), [("replaced", "no node was changed"), ("enabled", "kube-proxy and Cilium both serve Services")]
 )

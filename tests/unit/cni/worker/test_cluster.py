@@ -154,6 +154,7 @@ async def test_a_bug_in_one_observation_is_not_the_last_observation(run: Running
     assert len(run.observed["machines"]) == 5
 
 
+@pytest.mark.slow
 async def test_nothing_is_written_while_nothing_differs(run: Running) -> None:
     run.harness.operation(LOOK)
     await run.advance(25)
@@ -184,6 +185,7 @@ async def test_machine_and_cluster_have_their_own_statuses(run: Running) -> None
     assert machine.get("pending", []) == []
 
 
+@pytest.mark.slow
 async def test_the_observed_mode_keeps_the_time_at_which_it_was_seen_first(run: Running) -> None:
     await run.advance(2)
     first = run.cluster(UNIT_KEY)["status"]["cni"]["observedAt"]
@@ -298,6 +300,7 @@ async def test_an_operation_that_is_over_is_still_observed(run: Running) -> None
     assert run.observed["cilium"]["mode"] == "replaced"
 
 
+@pytest.mark.slow
 async def test_without_an_operation_machines_are_observed_every_ten_minutes(run: Running) -> None:
     await run.advance(5)
     calls = run.harness.machines["cp-1"].calls

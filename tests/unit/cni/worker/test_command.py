@@ -26,6 +26,7 @@ def kubeconfig(tmp_path: Path) -> Path:
     return path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "module", ["gitops_ctl.cli.main", "gitops_ctl.cli.run.manager", "gitops_ctl.cli.run.cluster_worker"]
 )

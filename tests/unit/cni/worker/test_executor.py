@@ -439,6 +439,7 @@ class TestRestoration:
         assert len(rounds) >= 3
         assert rounds[1] - rounds[0] >= 10
 
+    @pytest.mark.slow
     async def test_it_gives_up_when_talos_never_renders_them(self, harness: WorkerHarness) -> None:
         harness.operation(RESTORE, target="enabled")
         for fake in harness.machines.values():

@@ -117,6 +117,7 @@ def test_a_pod_runs_and_is_removed_beside_foreign_applications(hosting, candidat
     hosting(scenario, candidate=candidate, apps=FOREIGN)
 
 
+@pytest.mark.slow
 def test_a_lost_reply_repeats_no_step(hosting):
     async def scenario(host):
         for point in ("install", "activate", "start", "stop", "deactivate", "uninstall"):
@@ -130,6 +131,7 @@ def test_a_lost_reply_repeats_no_step(hosting):
     hosting(scenario, iox={"installSeconds": 100})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("side", [pytest.param("before", marks=pytest.mark.soak), "after"])
 def test_a_worker_that_is_killed_at_any_write_repeats_no_step(hosting, side):
     async def scenario(host):
@@ -158,6 +160,7 @@ def test_a_worker_that_is_killed_at_any_write_repeats_no_step(hosting, side):
     hosting(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("iox", "fault", "steps"),
     [
@@ -182,6 +185,7 @@ def test_a_step_without_effect_fails_the_pod_and_leaves_nothing(hosting, iox, fa
     hosting(scenario, iox=iox)
 
 
+@pytest.mark.slow
 def test_a_removal_without_effect_frees_the_lease_and_is_tried_again(hosting):
     async def scenario(host):
         await host.start()
@@ -227,6 +231,7 @@ def test_a_pod_that_is_deleted_during_its_install_is_not_clean_before_the_instal
     hosting(scenario, iox={"installSeconds": 100})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("holder", ["software-upgrade/1", "device-write/1", ""])
 def test_nothing_is_sent_against_the_lease_or_during_an_upgrade(hosting, holder):
     async def scenario(host):
@@ -263,6 +268,7 @@ def test_the_network_plane_waits_for_a_step_until_its_hold_expires(hosting):
     hosting(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("doubt", ["chassis", "inventory"])
 def test_a_device_in_doubt_is_neither_changed_nor_called_clean(hosting, doubt):
     async def scenario(host):
@@ -311,6 +317,7 @@ def test_the_application_of_a_pod_that_was_deleted_by_force_is_removed(hosting):
     hosting(scenario, apps=FOREIGN)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_deleted", [False, True], ids=["Pod failed", "Pod gone"])
 def test_an_install_that_ends_after_its_pod_is_removed(hosting, is_deleted):
     foreign = [
@@ -335,6 +342,7 @@ def test_an_install_that_ends_after_its_pod_is_removed(hosting, is_deleted):
     hosting(scenario, apps=foreign)
 
 
+@pytest.mark.slow
 def test_a_removal_without_a_pod_and_without_effect_leaves_the_lease_to_others(hosting):
     async def scenario(host):
         await host.create(metadata={"finalizers": []})

@@ -47,6 +47,7 @@ def test_wrong_options_are_refused(arguments: list[str], message: str, monkeypat
     assert message in done.output
 
 
+@pytest.mark.slow
 def test_only_a_running_worker_loads_the_clients_of_devices():
     loaded = "import sys, gitops_ctl.cli.run.cluster_worker; print(sorted({'grpc', 'ncclient', 'paramiko'} & set(sys.modules)))"
     done = subprocess.run([sys.executable, "-c", loaded], capture_output=True, text=True, check=True)

@@ -61,6 +61,7 @@ def test_targets_share_one_download_of_the_image(tmp_path: Path) -> None:
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("away", "content", "said"),
     [

@@ -3,6 +3,8 @@
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from tests.support.device.workers import PASSWORD, WorkerHarness, in_planes
 from tests.support.managed_topology.harness import SECRETS
 
@@ -67,6 +69,7 @@ def test_a_secret_that_cannot_be_read_is_reported_and_read_again(tmp_path: Path)
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_what_is_loaded_stays_in_use_while_the_server_does_not_give_the_secret(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -115,6 +118,7 @@ def test_a_secret_without_a_host_key_opens_no_session_and_says_so_without_a_valu
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_a_device_that_goes_takes_its_duties_with_it(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()

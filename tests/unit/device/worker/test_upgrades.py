@@ -338,6 +338,7 @@ class Hanging:
             yield session
 
 
+@pytest.mark.slow
 def test_a_device_that_hangs_delays_no_other(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()

@@ -61,6 +61,7 @@ def test_no_node_is_written_until_the_policy_keeps_the_worker_from_its_labels(tm
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_idle_only_evidence_that_is_due_is_written(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()
@@ -82,6 +83,7 @@ def test_idle_only_evidence_that_is_due_is_written(tmp_path: Path) -> None:
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_under_a_strict_policy_a_device_stays_fresh_all_the_time(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.harness.policy(healthFreshnessSeconds=60)

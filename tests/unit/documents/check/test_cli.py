@@ -258,6 +258,7 @@ def test_a_run_that_checks_a_file_imports_only_what_this_file_needs(checkout):
     assert loaded & heavy == set()
 
 
+@pytest.mark.slow
 def test_a_run_that_finds_everything_known_imports_neither_parser_nor_schemas(checkout):
     old = time.time() - 3600
     os.utime(checkout / "site/good.yaml", (old, old))
@@ -273,6 +274,7 @@ def sync_of(path: str, namespace: str) -> str:
     return json.dumps({"apiVersion": "gitops-ctl.dev/v1alpha1", "kind": "Sync", "metadata": metadata, "spec": spec})
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("namespaces", "code"), [(["staging"], 0), (["prod"], 1), (["staging", "prod"], 1)])
 def test_a_policy_sees_a_document_in_each_namespace_that_a_sync_gives_it(checkout, tmp_path, namespaces, code):
     (checkout / "site/good.yaml").write_text("{apiVersion: v1, kind: ConfigMap, metadata: {name: good}}")

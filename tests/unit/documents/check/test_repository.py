@@ -155,6 +155,7 @@ def test_a_cache_folder_that_cannot_be_written_costs_time_and_nothing_else(check
     assert checkout.check().checked == 1
 
 
+@pytest.mark.slow
 def test_many_files_are_checked_in_several_processes_with_the_same_result(checkout):
     for number in range(450):
         checkout.write(
@@ -205,6 +206,7 @@ def test_two_folders_are_checked_as_one_set(checkout):
     assert "if different Syncs read these directories" in report.problems[0].hint
 
 
+@pytest.mark.slow
 def test_a_file_full_of_findings_is_read_again_once(tmp_path):
     many = 2000
     note = "annotations: {gitops-ctl.dev/depends-on: ConfigMap/team-a/m-%d}"

@@ -70,6 +70,7 @@ def pages(objects: int) -> list[Answer]:
     ]
 
 
+@pytest.mark.slow
 async def test_ten_thousand_trimmed_objects_stay_small() -> None:
     hold = asyncio.Event()
     async with KubeServer() as server, KubeClient(server.config(), component="test") as client:

@@ -49,6 +49,7 @@ def no_go(go: FakeGo, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(golang, "is_supported_platform", lambda: False)
 
 
+@pytest.mark.slow
 async def test_each_program_is_built_once_and_found_again_without_a_build(go: FakeGo) -> None:
     first = await ProgramBuilder(progress=Shown()).ensure_programs(CONTROL_PLANE)
     assert go.built == ALL
@@ -72,6 +73,7 @@ async def test_the_progress_counts_packages_and_programs(go: FakeGo) -> None:
     assert shown.counts == [(0, 0), (1, 0), (0, 3), (1, 3), (2, 3), (3, 3)]
 
 
+@pytest.mark.slow
 async def test_an_interrupted_build_goes_on_with_the_program_that_is_missing(go: FakeGo) -> None:
     go.hold.touch()
     task = asyncio.create_task(ProgramBuilder(progress=Shown()).ensure_programs(CONTROL_PLANE))
@@ -90,6 +92,7 @@ async def test_an_interrupted_build_goes_on_with_the_program_that_is_missing(go:
     assert go.built == ["etcd", "etcd", "etcd", *ALL[1:]]
 
 
+@pytest.mark.slow
 async def test_the_go_of_a_builder_that_is_killed_dies_with_it_and_frees_the_lock(go: FakeGo) -> None:
     go.hold.touch()
     script = (
@@ -131,6 +134,7 @@ async def test_who_waits_goes_on_when_its_own_programs_are_there_while_the_other
     await first
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("said", "code", "word"),
     [

@@ -107,6 +107,7 @@ async def test_an_archive_cannot_write_outside_its_directory(channel, tmp_path):
     assert list_files(tmp_path) == [f"{prefix}/bin/go", f"{prefix}/link/through"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("is_intact", "honours_ranges", "ranges"),
     [(True, True, ["bytes=40-"]), (True, False, ["bytes=40-"]), (False, True, ["bytes=40-", None])],
@@ -145,6 +146,7 @@ async def test_the_proxy_of_the_environment_is_used(channel, monkeypatch):
     assert (len(proxy.requests), channel.requests) == (1, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("variable", ["SSL_CERT_FILE", "REQUESTS_CA_BUNDLE"])
 async def test_a_private_ca_is_trusted_only_when_it_is_named(tmp_path, monkeypatch, variable):
     authority, mirror = CertificateAuthority(tmp_path / "certs", "mirror-ca", clock=SystemClock()), Channel()
@@ -184,11 +186,13 @@ def go(tmp_path, monkeypatch):
     return fake
 
 
+@pytest.mark.slow
 async def test_a_failed_download_falls_back_to_an_installed_go(channel, go):
     assert not (await binaries.find_binaries(progress=QUIET)).has_old_etcd
     assert go.built == list(binaries.PROGRAMS)
 
 
+@pytest.mark.slow
 async def test_existing_data_keeps_the_etcd_that_wrote_it(channel, go, tmp_path):
     directory = SystemDirectory(tmp_path / "system")
     (directory.etcd / "member").mkdir(parents=True)

@@ -31,6 +31,7 @@ def test_a_control_plane_names_kube_proxy_and_a_worker_does_not() -> None:
     assert parse_kube_proxy_settings(render_machine_config("worker", secret=SECRET, image=IMAGE)).form == "none"
 
 
+@pytest.mark.slow
 async def test_a_machine_answers_its_administrator_and_ends_with_the_others(tmp_path: Path) -> None:
     made = machines(tmp_path)
     await made.start([machine()], kubeconfig=None)
@@ -48,6 +49,7 @@ async def test_a_machine_answers_its_administrator_and_ends_with_the_others(tmp_
     assert not any(map(is_running, pids))
 
 
+@pytest.mark.slow
 async def test_a_machine_that_ends_immediately_is_named_with_its_log(tmp_path: Path) -> None:
     made = machines(tmp_path)
     with pytest.raises(TerminalError) as caught:

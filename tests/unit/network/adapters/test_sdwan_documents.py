@@ -165,6 +165,7 @@ def test_a_mistake_is_one_problem_at_its_place(change: dict[str, Any], pointer: 
     assert [problem.pointer for problem in parse(**change).problems] == [pointer]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("value", [None, True, 7, 1.5, "text", [], [None], [[]], [{}], {}, {"a": {"b": []}}], ids=repr)
 def test_a_value_of_any_shape_at_any_key_is_handled(value: Any) -> None:
     for row in load_table(WAN):

@@ -255,6 +255,7 @@ class Walk:
                 assert lock["acquisitionID"] == record.topology_lock_id
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(2))
 async def test_no_interleaving_claims_without_a_reservation_or_breaks_a_budget(seed: int) -> None:
     walk = Walk(seed)

@@ -275,6 +275,7 @@ def controlling(harness, point, **control):
     return say
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("point", POINTS, ids=["-".join(point) for point in POINTS])
 async def test_a_pause_at_any_point_lets_continue_what_was_sent_and_claims_nothing_more(harness, point):
     await harness.grant()

@@ -52,6 +52,7 @@ def assert_proven(harness):
     assert harness.maintenance.held == ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["crash before", "lost after"])
 @pytest.mark.parametrize("number", range(1, WRITES + 1))
 async def test_a_fault_at_any_write_sends_nothing_twice_and_ends_proven(harness, number, fault):
@@ -62,6 +63,7 @@ async def test_a_fault_at_any_write_sends_nothing_twice_and_ends_proven(harness,
     assert_proven(harness)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("fault", ["conflict", "lost before"])
 @pytest.mark.parametrize("first", [1, 2])
 async def test_faults_at_every_other_write_change_nothing_of_the_outcome(harness, first, fault):
@@ -81,6 +83,7 @@ async def test_every_write_and_call_of_an_upgrade_is_tried(harness):
     assert len(harness.calls) == CALLS
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("number", range(1, CALLS + 1))
 async def test_a_crash_before_any_call_sends_nothing_twice_and_ends_proven(harness, number):
     await harness.grant()

@@ -36,6 +36,7 @@ def assert_released(harness, reason, mutations):
     assert (harness.mutations(), harness.maintenance.held) == (mutations, "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reason", BLOCKERS)
 async def test_a_blocked_activation_fails_at_its_deadline_even_across_a_restart(build, reason):
     harness = build()
@@ -81,6 +82,7 @@ async def test_a_journal_that_cannot_be_written_ends_the_upgrade(build, monkeypa
     assert_released(harness, "JournalUnavailable", ["Install"])
 
 
+@pytest.mark.slow
 async def test_a_halt_does_not_use_up_the_time_of_a_blocked_claim(build):
     harness = build()
     await harness.grant()
@@ -98,6 +100,7 @@ async def test_a_halt_does_not_use_up_the_time_of_a_blocked_claim(build):
     assert (harness.status["phase"], harness.condition("ClaimBlocked")["status"]) == ("Succeeded", "False")
 
 
+@pytest.mark.slow
 async def test_an_install_that_is_never_proven_releases_the_device_a_day_later(build):
     harness = build()
     await harness.grant()

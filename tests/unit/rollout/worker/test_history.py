@@ -86,6 +86,7 @@ async def test_an_install_commit_that_an_empty_journal_does_not_know_is_not_sent
     assert_blocked(harness, ["Install", "Activate"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "journal",
     [

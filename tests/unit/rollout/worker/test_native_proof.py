@@ -34,6 +34,7 @@ async def test_the_clock_of_the_device_may_be_any(build, offset_s):
     assert harness.condition("Validated")["reason"] == "NativeInstallCorroborated"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("member", [{"file": "another.bin"}, {"status": "fail"}, {}, None], ids=str)
 async def test_a_listed_package_without_its_own_add_is_no_proof(build, member):
     """An earlier try added it, another file did, the add failed, or the switch remembers nothing."""

@@ -30,6 +30,7 @@ async def test_D06_an_install_whose_answer_is_lost_goes_on_by_native_proof(build
     assert harness.mutations() == ["Install", "Activate", "Commit"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("place", ["Install", "Install:asked", "Install:content", "Install:end"])
 async def test_an_interrupted_install_is_never_sent_again_and_fails_when_the_target_is_not_there(build, place):
     harness = build()
@@ -51,6 +52,7 @@ def on_the_standby(harness, act):
     harness.on_call = hear
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("place", ["Install", "Install:asked", "Install:content", "Install:end"])
 async def test_an_install_on_the_standby_that_is_interrupted_is_not_proven_by_that_on_the_first_supervisor(
     build, place

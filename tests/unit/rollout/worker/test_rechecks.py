@@ -58,6 +58,7 @@ async def held_back(harness, reason, mutations):
     assert harness.mutations() == mutations
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reason", CHANGES)
 async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -72,6 +73,7 @@ async def test_no_activation_while_a_reload_would_lose_something(build, reason):
     assert harness.mutations() == ["Install", "Install", "Activate", "Activate", "Commit"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("reason", ["UnsavedConfiguration", "NotInstallMode"])
 async def test_no_first_claim_while_a_reload_would_lose_something(build, reason):
     break_it, mend_it = CHANGES[reason]
@@ -119,6 +121,7 @@ def come_to_rest(device):
     device.update(operation=None, autoAbort=None, pending="")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("disturb", "layout", "installs"),
     [

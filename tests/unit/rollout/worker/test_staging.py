@@ -11,6 +11,7 @@ from tests.support.rollout.worker_harness import NEW
 COMMITTED = {"running": NEW, "committed": True, "versions": (SoftwareVersion(NEW, VersionState.COMMITTED),)}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("shown", "phase", "is_held"),
     [(COMMITTED, "StagedForNextBoot", False), ({"operation": True}, "Failed", True), ({"timer": True}, "Failed", True)],

@@ -87,6 +87,7 @@ def assert_ended(harness, desired):
         assert (settled["status"], harness.maintenance.held) == ("True", "")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stride", [7, pytest.param(1, marks=pytest.mark.soak)], ids=["sample", "all"])
 @pytest.mark.parametrize("name", STORIES)
 async def test_a_crash_after_anything_that_stays_sends_nothing_twice(tmp_path, name, stride):

@@ -351,6 +351,7 @@ async def test_a_text_as_revision_is_cut_to_what_a_status_holds(bench):
     assert len(bench.status()["lastSuccessfulRevision"]) == 1024
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [600, pytest.param(1200, marks=pytest.mark.soak)])
 async def test_a_large_snapshot_is_evaluated_beside_the_event_loop(bench, count):
     names = [f"gpu-{number:04}" for number in range(count)]

@@ -262,6 +262,7 @@ def submodule(bench: CheckHarness) -> str:
     return bench.write_head(("160000", bench.base, "sub.yaml"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("make", "code"),
     [

@@ -109,6 +109,7 @@ def test_a_fork_and_an_unsigned_head_are_not_planned_at_all(
         assert (report.plans, report.plan_count, report.devices) == ((), 0, ())
 
 
+@pytest.mark.slow
 async def test_the_child_of_the_manager_plans_too(bench: CheckHarness) -> None:
     order = bench.order(bench.head({SPRING: intent()}, signer=bench.team["ann"]))
     report = await CheckSandbox(PULL_CHECK_MODULE).check(order)

@@ -186,6 +186,7 @@ async def test_a_fork_is_checked_and_what_it_would_change_is_left_out(harness: C
     assert "- added: `ConfigMap/demo/b`" in harness.forge.comments[2]
 
 
+@pytest.mark.slow
 async def test_the_newest_fifty_and_a_few_checks_in_one_reconcile(harness: ChecksHarness) -> None:
     harness.check = DirectCheck(answer=PullReport(trusted=True))
     harness.restart()
@@ -385,6 +386,7 @@ def test_each_forge_has_its_own_name_for_a_head() -> None:
 # -- the check process --
 
 
+@pytest.mark.slow
 async def test_the_check_runs_in_a_process_of_its_own(harness: ChecksHarness) -> None:
     harness.check = CheckSandbox(PULL_CHECK_MODULE)
     harness.restart()
@@ -393,6 +395,7 @@ async def test_the_check_runs_in_a_process_of_its_own(harness: ChecksHarness) ->
     assert harness.status_of(head) == ("failure", "1 error, 0 warnings")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("namespace", "verdict"), [("inventories", "success"), ("gpustack-system", "failure")], ids=["its own", "another"]
 )
@@ -408,6 +411,7 @@ async def test_a_head_is_verified_by_the_options_of_this_manager(
     assert status[0] == verdict
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("seconds", "memory"), [(0.05, 1536 * 2**20), (60.0, 100 * 2**20)])
 async def test_a_check_that_reaches_a_bound_is_a_finding(harness: ChecksHarness, seconds: float, memory: int) -> None:
     harness.check = CheckSandbox(PULL_CHECK_MODULE, deadline_s=seconds, memory_bytes=memory)

@@ -79,6 +79,7 @@ def writes(server: FakeApiServer) -> list[tuple[str, int]]:
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("wanted", [None, "None", "Hold", "HoldAndDrain"])
 async def test_a_managed_queue_is_created_held_and_marked_whatever_git_wants(
     site: SyncHarness, server: FakeApiServer, wanted: str | None

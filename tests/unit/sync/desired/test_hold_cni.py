@@ -96,6 +96,7 @@ async def test_a_consent_that_goes_in_the_commit_of_the_change_is_missing(site: 
     assert held["message"] == MISSING
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("order", ["before", "with", "after"])
 async def test_a_consent_counts_before_with_and_after_the_field(site: SyncHarness, order: str):
     site.consent(identity(site), ANNOTATION_CONFIRM_SWITCH)

@@ -53,6 +53,7 @@ async def uid(site: SyncHarness, name: str) -> str:
     return str(result["metadata"]["uid"]) if result else ""
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("through", ["", "between"])
 async def test_R03_what_moves_to_a_sync_that_the_same_commit_makes_is_adopted(site: SyncHarness, through: str) -> None:
     await both_from_git(site)
@@ -84,6 +85,7 @@ async def test_R03_what_moves_to_a_source_of_the_same_branch_waits_for_its_poll(
     assert await uid(site, "a1") == before
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -92,6 +94,7 @@ async def test_the_commit_that_switches_prune_off_prunes_nothing(site: SyncHarne
     assert await uid(site, f"{name}1")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["a", "b"])
 async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, name: str) -> None:
     await both_from_git(site)
@@ -101,6 +104,7 @@ async def test_the_commit_that_suspends_applies_nothing_else(site: SyncHarness, 
     assert (await site.get("configmaps", f"{name}1"))["data"] == {"key": "1"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "spec"),
     [

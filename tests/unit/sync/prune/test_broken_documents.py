@@ -32,6 +32,7 @@ async def left_after_the_end(site: SyncHarness) -> list[str]:
     return [name for name in "ax" if await site.get("configmaps", name)]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("file", "right", "wrong"),
     [

@@ -59,6 +59,7 @@ def verdicts(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) 
     assert expected.message in refused.message
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @settings(max_examples=examples(60), suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow])
 @given(seed=st.integers(0, 2**64))

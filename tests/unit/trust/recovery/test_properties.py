@@ -67,6 +67,7 @@ def run_history(repo: RepoBuilder, seed: int) -> int:
     return recovered
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("count", [12, pytest.param(300, marks=pytest.mark.soak)])
 def test_a_recovery_is_accepted_exactly_if_its_tree_would_be_on_the_last_accepted_commit(tmp_path, count) -> None:
     repo = RepoBuilder(tmp_path / "repo")

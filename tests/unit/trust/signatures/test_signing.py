@@ -32,6 +32,7 @@ def signed_commit(signer: CommitSigner, directory: Path) -> tuple[RepoBuilder, s
         return repo, repo.write_object("commit", store.read(commit).data)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "bits"), KINDS)
 def test_git_verifies_what_each_kind_of_ssh_key_signs(tmp_path: Path, kind: str, bits: int | None):
     key = SshKey.generate(tmp_path, type=kind, bits=bits)

@@ -106,6 +106,7 @@ def test_a_blob_of_another_form_is_rejected(soft: SoftKey, ring: KeyRing, change
     assert verdict_on(PAYLOAD, armor(change(soft.signature(PAYLOAD))), ring) == verdict
 
 
+@pytest.mark.slow
 def test_an_ssh_rsa_signature_with_sha1_is_unsupported(tmp_path) -> None:
     key = SshKey.generate(tmp_path, type="rsa", bits=3072)
     block = key.sign(PAYLOAD)

@@ -238,6 +238,7 @@ def test_a_commit_that_passed_below_a_rejected_merge_is_verified_again_when_the_
     assert one.refused(one.by("bob", approves=False), one.by("ann")).verb == "approve"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("renamed_on", "changed", "old", "new"),
     [
