@@ -57,12 +57,17 @@ def read_moved_nodes(native: etree._Element) -> etree._Element:
 def write_moved_nodes(edit: etree._Element) -> etree._Element:
     """Move the settings in an edit to the device's place. A removal goes to both, because either can hold the value."""
     for path, kept_at in _MOVED.items():
-        if (element := edit.find("/".join(path))) is not None:
-            target = _create_path(edit, kept_at)
+        if (element := edit.find("/".join(path))) is None:
+            continue
+        target = _create_path(edit, kept_at)
+        if all(node.get(_OPERATION) == "remove" for node in element.iter() if not len(node)):
+            # Each holds one setting. netconfd would create a leaf that is removed below a node that it lacks.
+            for place in (element, target):
+                place[:] = []
+                place.set(_OPERATION, "remove")
+        else:
             target.attrib.update(element.attrib)
-            target.extend(deepcopy(child) for child in element)
-            if all(node.get(_OPERATION) != "remove" for node in element.iter()):
-                _detach(edit, path)
+            target.extend(list(_detach(edit, path)))
     return edit
 
 

@@ -83,19 +83,19 @@ FORMS = {
         {"snmp_server": {"ifindex_persist": True}},
         f"<snmp><ifmib {SNMP}><ifindex><persist/></ifindex></ifmib></snmp>",
         None,
-        "-snmp/ifmib/ifindex/persist",
+        "-snmp/ifmib/ifindex",
     ),
     "ifindex before the sync": (
         {"snmp_server": {"ifindex_persist": True}},
         f"<snmp-server><ifindex {SNMP}><persist/></ifindex></snmp-server>",
         None,
-        "-snmp-server/ifindex/persist",
+        "-snmp-server/ifindex",
     ),
     "trap source": (
         {"snmp_server": {"source_interface_traps_type": "Loopback", "source_interface_traps_id": 9}},
         f"<snmp-server><trap-source {SNMP}><Loopback>9</Loopback></trap-source></snmp-server>",
         None,
-        "-snmp-server/trap-source/Loopback",
+        "-snmp-server/trap-source",
     ),
     "ranges": (
         stp({"1-3,7": 4096}),
