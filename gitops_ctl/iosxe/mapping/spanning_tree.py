@@ -9,7 +9,7 @@ from typing import Any, Final
 from lxml import etree
 
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS, parse_vlans
-from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, NodeId
 
 SPANNING_TREE: Final = ("spanning-tree",)
 PRIORITY: Final = ("priority",)
@@ -41,7 +41,7 @@ def split_vlan_entries(root: ConfigNode) -> None:
         # The model has no default, but a device omits this one. To declare it is to remove any other priority.
         is_set = priority.value.strip() != _DEFAULT_PRIORITY
         for vlan in map(str, sorted(entries[entry])) if is_set or isinstance(root, DesiredConfig) else ():
-            children = {PRIORITY: replace(priority, exists=is_set, absent=not is_set)}
+            children: dict[NodeId, ConfigNode] = {PRIORITY: replace(priority, exists=is_set, absent=not is_set)}
             container.children["vlan", vlan] = replace(
                 entry, node_id=("vlan", vlan), keys=(vlan,), children=children, exists=is_set, unmapped=None
             )

@@ -98,7 +98,7 @@ def starts_sync(old: Tree, new: Tree) -> bool:
 def estimate_seconds(old: Tree, new: Tree) -> float:
     """Return how long a change takes."""
     before, after = _get_spanning_tree(old), _get_spanning_tree(new)
-    return _SPANNING_TREE_ENTRY_S * sum(before.get(key) != after.get(key) for key in before.keys() | after.keys())
+    return _SPANNING_TREE_ENTRY_S * len([key for key in {*before, *after} if before.get(key) != after.get(key)])
 
 
 def _is_added(before: Tree, after: Tree, path: tuple[str, ...]) -> bool:

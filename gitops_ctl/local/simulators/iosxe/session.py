@@ -32,6 +32,7 @@ class SwitchSession:
         self._id = switch.open_session(disconnect)
         self._stays_open = False
         self._work_s = 0.0
+        self._has_thread = False
         self._handlers: dict[str, Callable[[Datastores, etree._Element], str]] = {
             f"{BASE}get": self._get,
             f"{BASE}get-config": self._get_config,
@@ -50,11 +51,12 @@ class SwitchSession:
         }
 
     def serve(self) -> None:
-        """Serve until the client leaves or a fault drops the connection."""
+        """Serve until the client leaves or a fault drops the connection. A slow change blocks the calling thread."""
+        self._has_thread = True
         try:
             is_open = self._exchange_hellos()
             while is_open and (message := self._wire.receive()) is not None:
-                is_open = self._respond(parse_xml(message.decode()), takes_time=True)
+                is_open = self._respond(parse_xml(message.decode()))
         finally:
             if not self._stays_open:
                 self._switch.end_session(self._id)
@@ -83,8 +85,8 @@ class SwitchSession:
         self._wire.chunked = _BASE_11.encode() in (theirs or b"")
         return theirs is not None
 
-    def _respond(self, rpc: etree._Element, *, takes_time: bool = False) -> bool:
-        """Answer one request; returns False if the session ends. Only a session with its own thread can take time."""
+    def _respond(self, rpc: etree._Element) -> bool:
+        """Answer one request; returns False if the session ends."""
         name = etree.QName(rpc[0]).localname
         self._switch.requests.append(name)
         fault = self._switch.take_fault(name)
@@ -92,7 +94,7 @@ class SwitchSession:
         if kind == "silent":
             return True
         content = _OK if kind in ("ignore", "drop-before") else self._execute(rpc[0], fault)
-        if takes_time and self._work_s:
+        if self._has_thread and self._work_s:
             asyncio.run(self._switch.clock.sleep(self._work_s))
         self._work_s = 0.0
         if fault and kind in ("drop-before", "drop-after"):
