@@ -3,6 +3,7 @@
 import os
 import re
 from contextlib import closing
+from copy import deepcopy
 from dataclasses import asdict
 from functools import cache
 from pathlib import Path
@@ -14,6 +15,7 @@ from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_confi
 from gitops_ctl.iosxe.mapping.facts import FACTS_FILE
 from gitops_ctl.iosxe.mapping.native_xml import build_native
 from gitops_ctl.iosxe.mapping.profile import PLATFORMS, RELEASES, Profile, find_platform
+from gitops_ctl.iosxe.validation.routed_ports import MANAGEMENT_PORT, check_routed_ports
 from gitops_ctl.nac.files import DirectoryFiles
 from gitops_ctl.nac.resolve import resolve_project
 from tests.support.iosxe.table_rows import NOT_SHOWN, find_prerequisites, matches
@@ -117,7 +119,14 @@ def list_errors(device, profile):
 
 
 def render_xml(device, profile):
-    return build_native(render_configuration(device.configuration, **asdict(profile)), redact=False)
+    """The XML holds no state of the device, so the ports that `check` names and the management port are made routed."""
+    configuration = deepcopy(device.configuration)
+    named = {warning.pointer for warning in check_routed_ports(configuration, profile)}
+    for position, port in enumerate(configuration.get("interfaces", {}).get("ethernets", ())):
+        is_management = profile.platform == "C9000" and port["id"] == MANAGEMENT_PORT
+        if is_management or f"/interfaces/ethernets/{position}/ipv4/address" in named:
+            port["switchport"] = {"enable": False}
+    return build_native(render_configuration(configuration, **asdict(profile)), redact=False)
 
 
 def test_a_project_is_valid_or_its_key_is_refused(profile, validator, device):

@@ -15,6 +15,7 @@ from gitops_ctl.iosxe.validation.configuration import (
     check_release,
 )
 from gitops_ctl.iosxe.validation.resolved import find_unresolved_values
+from gitops_ctl.iosxe.validation.routed_ports import check_routed_ports
 from gitops_ctl.nac.model import Origin, ResolvedDevice, ResolvedProject, build_problem
 
 _SECRET_HINT: Final = "write `!env NAME` instead, and put the value into the Secret under the key NAME"  # noqa: S105
@@ -62,6 +63,7 @@ def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
     # A definition with an error would make each of its uses look dangling.
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
         yield from check_references(configuration, secret_pointers=secrets)
+        yield from check_routed_ports(configuration, profile)
 
 
 def _find_origin(device: ResolvedDevice, pointer: str) -> Origin:

@@ -18,6 +18,7 @@ from gitops_ctl.iosxe.validation.configuration import (
 )
 from gitops_ctl.iosxe.validation.leaves import walk_leaves
 from gitops_ctl.iosxe.validation.resolved import find_unresolved
+from gitops_ctl.iosxe.validation.routed_ports import check_routed_ports
 from gitops_ctl.nac.export import SOURCE_ANNOTATION
 from gitops_ctl.nac.model import SECRET_PLACEHOLDER
 
@@ -41,6 +42,7 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
         return errors[:MAX_PARSE_DIAGNOSTICS]
     diagnostics += check_release(profile, "/spec/yangProfile/release")
     diagnostics += _prefix_pointers(check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT))
+    diagnostics += _prefix_pointers(check_routed_ports(configuration, profile))
     diagnostics += _prefix_pointers(check_references(configuration, secret_pointers=secrets))
     return diagnostics[:MAX_PARSE_DIAGNOSTICS]
 

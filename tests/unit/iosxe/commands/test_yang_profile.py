@@ -38,6 +38,18 @@ def test_an_unknown_release_is_a_warning_at_its_line(checkout):
     assert checkout.check() == [(INVALID, "warning", GROUP, 6)]
 
 
+@pytest.mark.parametrize(
+    ("platform", "more", "is_named"),
+    [("C9000", "", True), ("C9000", "switchport: {enable: false}", False), ("ISR", "", False)],
+)
+def test_an_address_on_a_default_switch_port_is_a_warning(checkout, platform, more, is_named):
+    address = "ipv4: {address: 192.0.2.1, address_mask: 255.255.255.0}"
+    configure(checkout, f"{{interfaces: {{ethernets: [{{type: GigabitEthernet, id: 1/0/1, {address}, {more}}}]}}}}")
+    declare(checkout, f'{{release: "17.15", platform: {platform}}}')
+    checkout.resolve()
+    assert checkout.check() == [(INVALID, "warning", DEVICES, 10)] * is_named
+
+
 @pytest.mark.parametrize("profile", ["{release: 17.12}", "{release: latest}", "{platform: C9300}", "{version: x}"])
 def test_a_bad_profile_is_one_error(checkout, profile):
     declare(checkout, profile)
