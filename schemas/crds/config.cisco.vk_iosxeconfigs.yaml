@@ -175,6 +175,13 @@ spec:
                 default: true
                 description: Save the running configuration after a confirmed write.
                 type: boolean
+              acceptUnverified:
+                description: Keys whose values the device is known not to show after a write, as the status names them.
+                items:
+                  maxLength: 1024
+                  type: string
+                maxItems: 256
+                type: array
               secretRefs:
                 description: Configuration values that the worker reads from Secrets.
                 items:
@@ -349,6 +356,48 @@ spec:
                   type: string
                 maxItems: 10
                 type: array
+              rewritten:
+                description: The first 10 values that the device keeps in another form. `observed` is that form, or its YANG
+                  path.
+                items:
+                  description: One difference between Git and the device. Secrets are redacted.
+                  properties:
+                    operation:
+                      description: Operation that would repair the difference.
+                      enum:
+                      - create
+                      - update
+                      - remove
+                      - move
+                      type: string
+                    pointer:
+                      description: JSON pointer into `spec.source.inline`. Empty for a node that was removed from Git.
+                      maxLength: 1024
+                      type: string
+                    path:
+                      description: YANG path of the node.
+                      maxLength: 1024
+                      type: string
+                    desired:
+                      maxLength: 128
+                      type: string
+                      description: Value in Git, truncated.
+                    observed:
+                      maxLength: 128
+                      type: string
+                      description: Value on the device, truncated.
+                    restores:
+                      type: boolean
+                      description: The data has left Git, and `desired` is what the device had before that data changed it.
+                    unverified:
+                      type: boolean
+                      description: The value was written and did not come back. It is not sent again until it changes in Git
+                        or on the device.
+                  required:
+                  - operation
+                  type: object
+                maxItems: 10
+                type: array
               transactionMode:
                 maxLength: 128
                 type: string
@@ -424,6 +473,14 @@ spec:
                           maxLength: 128
                           type: string
                           description: Value on the device, truncated.
+                        restores:
+                          type: boolean
+                          description: The data has left Git, and `desired` is what the device had before that data changed
+                            it.
+                        unverified:
+                          type: boolean
+                          description: The value was written and did not come back. It is not sent again until it changes
+                            in Git or on the device.
                       required:
                       - operation
                       type: object
@@ -623,6 +680,11 @@ spec:
                     maximum: 2147483647
                     minimum: 0
                     type: integer
+                  restored:
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                    description: Number of changes that write back what the device had before Git changed it.
                   consentsNeeded:
                     description: Consents that this plan needs, whether or not they have been given.
                     items:

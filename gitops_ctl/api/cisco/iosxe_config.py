@@ -13,6 +13,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     CliBlockName,
     ConsentType,
     IOSXEConfigStatus,
+    PathText,
 )
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind, condition_column
 from gitops_ctl.api.fields import ATOMIC, IMMUTABLE, DataKey, DnsName, KeyedList, ObjectMeta, ShortText, SyncInterval
@@ -109,6 +110,8 @@ class IOSXEConfigSpec(Model):
     """The device rolls back a commit that is not confirmed within this time."""
     write_startup: bool = True
     """Save the running configuration after a confirmed write."""
+    accept_unverified: Annotated[tuple[PathText, ...], Field(max_length=256)] = ()
+    """Keys whose values the device is known not to show after a write, as the status names them."""
     secret_refs: Annotated[tuple[ConfigSecretRef, ...], Field(max_length=MAX_SECRET_REFS), KeyedList("pointer")] = ()
     """Configuration values that the worker reads from Secrets."""
     cli: Annotated[tuple[CliBlock, ...], Field(max_length=MAX_CLI_BLOCKS), KeyedList("name")] = ()

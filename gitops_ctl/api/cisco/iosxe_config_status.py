@@ -28,6 +28,7 @@ MAX_DRIFT_ENTRIES: Final = 50
 MAX_DRIFT_VALUE_LENGTH: Final = 128
 MAX_HISTORY_ENTRIES: Final = 10
 MAX_RETAINED_ENTRIES: Final = 10
+MAX_REWRITTEN_ENTRIES: Final = 10
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
@@ -92,6 +93,8 @@ class PublishedPlan(Model):
     """Number of list entries that this object owned before the plan."""
     removed_entries: Count = 0
     """Number of owned list entries that the plan removes or empties."""
+    restored: Count | None = None
+    """Number of changes that write back what the device had before Git changed it."""
     consents_needed: Annotated[tuple[ConsentType, ...], Field(max_length=2), UNIQUE] = ()
     """Consents that this plan needs, whether or not they have been given."""
 
@@ -212,6 +215,10 @@ class DriftEntry(Model):
     """Value in Git, truncated."""
     observed: DriftValue | None = None
     """Value on the device, truncated."""
+    restores: bool | None = None
+    """The data has left Git, and `desired` is what the device had before that data changed it."""
+    unverified: bool | None = None
+    """The value was written and did not come back. It is not sent again until it changes in Git or on the device."""
 
 
 class DriftStatus(Model):
@@ -287,6 +294,8 @@ class IOSXEConfigStatus(Model):
     """The last write is in the running configuration, but not yet in the startup configuration."""
     retained: Annotated[tuple[PathText, ...], Field(max_length=MAX_RETAINED_ENTRIES)] = ()
     """The first 10 entries that were removed from Git but are kept because they hold unmanaged configuration."""
+    rewritten: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_REWRITTEN_ENTRIES)] = ()
+    """The first 10 values that the device keeps in another form. `observed` is that form, or its YANG path."""
     transaction_mode: Reason | None = None
     """How the device is written to, chosen from its NETCONF capabilities."""
     families: Annotated[tuple[FamilyStatus, ...], Field(max_length=128), KeyedList("name")] = ()

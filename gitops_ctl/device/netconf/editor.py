@@ -1,7 +1,9 @@
 """NETCONF operations that read and change configuration (RFC 6241), and the IOS-XE RPCs that go with them."""
 
+import re
 from collections.abc import Callable, Collection, Iterable
 from copy import deepcopy
+from enum import Enum, auto
 from typing import Final, Literal
 
 from lxml import etree
@@ -13,6 +15,7 @@ Datastore = Literal["running", "candidate"]
 
 CISCO_IA: Final = "http://cisco.com/yang/cisco-ia"
 CLI_RPC: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-cli-rpc"
+_SYNC_IN_PROGRESS: Final = re.compile(r"\bsync\w* (is )?(still )?(in progress|pending)", re.IGNORECASE)
 _CLI_TIMEOUT_S: Final = 310.0
 """The device aborts a block after 300 s."""
 
@@ -20,6 +23,20 @@ _CLI_TIMEOUT_S: Final = 310.0
 def has_capability(capabilities: Collection[str], name: str) -> bool:
     """Return True if a hello lists a capability of RFC 6241, such as `candidate:1.0`."""
     return f"urn:ietf:params:netconf:capability:{name}" in capabilities
+
+
+class SyncState(Enum):
+    """Whether IOS-XE has copied the changes of its command line into the datastore (`sync-status` of cisco-ia)."""
+
+    DONE = auto()
+    BUSY = auto()
+    CANDIDATE_DIRTY = auto()
+    """The sync waits until someone commits or discards the candidate."""
+
+
+def is_sync_refusal(refusal: NetconfRefused) -> bool:
+    """Return True if a request was refused because the device is synchronizing, not for its content."""
+    return all(_SYNC_IN_PROGRESS.search(error.message) and not error.bad_commands for error in refusal.errors)
 
 
 class NetconfEditor:
@@ -60,7 +77,7 @@ class NetconfEditor:
         if has_capability(self.session.capabilities, "rollback-on-error:1.0"):
             _add_leaf(request, "error-option", "rollback-on-error")
         etree.SubElement(request, f"{BASE}config").append(deepcopy(element))
-        await self._call(request, slow=True)
+        await self._write(request)
 
     async def validate(self) -> None:
         """Check the candidate against the device's models."""
@@ -70,32 +87,43 @@ class NetconfEditor:
         """Commit the candidate permanently. This also confirms a pending confirmed commit."""
         request = _build_request("commit")
         _add_leaf(request, "persist-id", persist_id)
-        await self._call(request, slow=True)
+        await self._write(request)
 
-    async def commit_confirmed(self, timeout_s: int, *, persist_id: str = "") -> None:
-        """Commit until the timeout; without `persist_id`, at most until this session ends."""
+    async def commit_confirmed(self, timeout_s: int, *, persist_id: str = "", follows: bool = False) -> None:
+        """Commit until the timeout; without `persist_id`, at most until this session ends.
+
+        A commit that `follows` a pending one adds to it and restarts the timer (RFC 6241, 8.4.1).
+        """
         request = _build_request("commit")
         etree.SubElement(request, f"{BASE}confirmed")
         _add_leaf(request, "confirm-timeout", str(timeout_s))
         _add_leaf(request, "persist", persist_id)
-        await self._call(request, slow=True)
+        _add_leaf(request, "persist-id", persist_id if follows else "")
+        await self._write(request)
 
     async def cancel_commit(self, *, persist_id: str = "") -> None:
         request = _build_request("cancel-commit")
         _add_leaf(request, "persist-id", persist_id)
-        await self._call(request, slow=True)
+        await self._write(request)
 
     async def discard_changes(self) -> None:
         await self._call(_build_request("discard-changes"))
 
-    async def is_syncing(self) -> bool:
-        """Return True while IOS-XE copies changes made on its command line into the datastore."""
+    async def read_sync_state(self) -> SyncState:
         if not self.session.offers(CISCO_IA):
-            return False
+            return SyncState.DONE
         output = await self._call_rpc(_build_rpc(CISCO_IA, "is-syncing"))
-        # Releases without the two flags return only a sentence.
+        # Releases before 17.15 return only a sentence.
         is_in_progress = output.get("result", "").lower().startswith("sync in progress")
-        return is_in_progress or "true" in (output.get("syncing"), output.get("syncs-pending"))
+        if output.get("candidate-datastore-dirty") == "true":
+            return SyncState.CANDIDATE_DIRTY
+        is_busy = is_in_progress or "true" in (output.get("syncing"), output.get("syncs-pending"))
+        return SyncState.BUSY if is_busy else SyncState.DONE
+
+    async def start_sync(self) -> None:
+        """Make IOS-XE read its running configuration into the datastore again."""
+        if self.session.offers(CISCO_IA):
+            await self._call_rpc(_build_rpc(CISCO_IA, "sync-from"), self.session.limits.commit_s)
 
     async def save_config(self) -> None:
         """Copy running to startup. Some releases end a session that does this while it holds a lock."""
@@ -116,6 +144,9 @@ class NetconfEditor:
     async def _call(self, request: etree._Element, *, slow: bool = False) -> NetconfReply:
         timeout_s = self.session.limits.commit_s if slow else None
         return await self.session.call(request, timeout_s=timeout_s, secrets=tuple(self._list_secrets()))
+
+    async def _write(self, request: etree._Element) -> None:
+        await self.session.call(request, timeout_s=self.session.limits.write_s, secrets=tuple(self._list_secrets()))
 
     async def _call_rpc(self, request: etree._Element, timeout_s: float | None = None) -> dict[str, str]:
         reply = await self.session.call(request, timeout_s=timeout_s, secrets=tuple(self._list_secrets()))

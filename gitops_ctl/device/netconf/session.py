@@ -41,6 +41,8 @@ class NetconfLimits:
     hello_s: float = 20.0
     rpc_s: float = 30.0
     commit_s: float = 120.0
+    write_s: float = 1800.0
+    """For an edit or a commit, which a device turns into commands one by one. Keepalives detect a dead connection."""
     close_s: float = 5.0
     margin_s: float = 5.0
     """Extra time for a call, because DNS lookups and opening a subsystem have no timeout of their own."""

@@ -1,7 +1,11 @@
-"""Fingerprints of secret values."""
+"""Fingerprints and encrypted copies of secret values."""
 
+import base64
 import hmac
 from collections.abc import Set as AbstractSet
+
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives.ciphers.aead import AESSIV
 
 
 class SecretMask:
@@ -22,3 +26,17 @@ class SecretMask:
 
     def fingerprint(self, value: str) -> str:
         return hmac.digest(self._key, value.encode(), "sha256")[:12].hex()
+
+    def seal(self, text: str) -> str:
+        """Encrypt a text. Equal texts give equal results, so that a stored record does not change."""
+        return base64.b64encode(self._build_cipher().encrypt(text.encode(), None)).decode()
+
+    def unseal(self, sealed: str) -> str:
+        """Decrypt the result of `seal`; empty if it was made with another key."""
+        try:
+            return self._build_cipher().decrypt(base64.b64decode(sealed), None).decode()
+        except (InvalidTag, ValueError):
+            return ""
+
+    def _build_cipher(self) -> AESSIV:
+        return AESSIV(hmac.digest(self._key, b"seal", "sha512"))

@@ -25,6 +25,7 @@ class ConfigNode:
         declared: the data names the node itself, not only something below it.
         secret: the value, or for an entry a key, is a secret.
         permanent, keep: the node is not deleted if it existed before; is never deleted.
+        restored: the node is desired because the device had it before, and not because the data declares it.
         pointer: the place in the data that a desired node comes from.
         unmapped: the XML of the observed children that no table names, by tag.
         stored: what the device holds and the tree shows in another form: the entries of `spanning-tree`, or a
@@ -44,6 +45,7 @@ class ConfigNode:
     atomic: bool = False
     permanent: bool = False
     keep: bool = False
+    restored: bool = False
     pointer: str = ""
     unmapped: dict[str, list[bytes]] | None = None
     stored: tuple["ConfigNode", ...] = ()

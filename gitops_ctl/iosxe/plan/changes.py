@@ -1,6 +1,7 @@
 """Lists differences leaf by leaf, without secrets."""
 
 from collections.abc import Iterable, Iterator
+from typing import Literal
 
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
@@ -29,9 +30,9 @@ def list_edit_changes(
             continue
         below = list(list_edit_changes(child, record or Ownership(), mask, path))
         if desired is not None and observed is None and not below and desired.schema.kind != "container":
-            yield Change("create", path, desired.pointer, desired.key, "present")
+            yield _describe("create", path, desired, "present")
         elif desired is not None and child.move_last:
-            yield Change("move", path, desired.pointer, desired.key, "in the declared order", "out of order")
+            yield _describe("move", path, desired, "in the declared order", "out of order")
         yield from below
 
 
@@ -45,16 +46,27 @@ def format_owned_path(nodes: Iterable[ConfigNode], owned: Ownership, mask: Secre
     return path
 
 
+def _describe(
+    operation: Literal["create", "update", "move"],
+    path: tuple[str, ...],
+    node: ConfigNode,
+    desired: str,
+    observed: str = "",
+    fingerprint: str = "",
+) -> Change:
+    pointer = "" if node.restored else node.pointer
+    return Change(operation, path, pointer, node.key, desired, observed, fingerprint, node.restored)
+
+
 def _describe_leaf(
     desired: ConfigNode, old: ConfigNode | None, path: tuple[str, ...], mask: SecretMask, *, was_secret: bool = False
 ) -> Change:
     # The record also has a fingerprint for a write-only leaf, whose value is not a secret.
     is_secret = desired.secret or bool(old and old.secret) or (was_secret and not desired.write_only)
-    return Change(
+    return _describe(
         "create" if old is None else "update",
         path,
-        desired.pointer,
-        desired.key,
+        desired,
         desired.format_value(),
         "" if old is None else old.format_value(secret=is_secret),
         mask.fingerprint(desired.value) if desired.secret or desired.write_only else "",

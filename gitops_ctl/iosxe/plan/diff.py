@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Final, TypeAlias
+from typing import Final
 
 from msgspec.structs import replace
 
@@ -12,15 +12,17 @@ from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
 from gitops_ctl.iosxe.mapping.trunk_vlans import allows_same_vlans, is_complete_list, is_trunk_vlans
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.iosxe.plan.changes import diff_trees, format_owned_path, list_edit_changes
+from gitops_ctl.iosxe.plan.forms import apply_forms, describe_form
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import order_entries
+from gitops_ctl.iosxe.plan.originals import collect_originals, collect_side_effects, release_restored, restore_originals
+from gitops_ctl.iosxe.plan.overlay import Trail
 from gitops_ctl.iosxe.plan.ownership import UNKNOWN, Ownership, confirm_record, find_owned_id, hash_content, is_written
 from gitops_ctl.iosxe.plan.snmp_users import assume_users
 
-__all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "settle_ownership"]
+__all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "plan_remainder", "settle_ownership"]
 
 _NOTHING: Final = Ownership()
-Trail: TypeAlias = tuple[ConfigNode, ...]
 
 
 @dataclass(slots=True)
@@ -151,8 +153,11 @@ class _Planner:
     def _plan_interior(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail, *, atomic: bool
     ) -> _NodePlan:
-        edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
         is_container = desired.schema.kind == "container"
+        if self.verifying and observed is None and not is_container:
+            # An entry that is sent again needs its secrets too.
+            return _Planner(self.mask)._plan_interior(desired, None, owned, trail, atomic=atomic)
+        edits, children, pending_children = self.plan_children(desired, observed, owned or _NOTHING, (*trail, desired))
         preexisting = not is_container and observed is not None and (owned is None or owned.preexisting)
         keep = desired.keep or (preexisting and (desired.permanent or not desired.declared))
         after = Ownership(children, desired.key, keep=keep, atomic=atomic, preexisting=preexisting)
@@ -234,33 +239,51 @@ def _plan_undeclared_leaf(observed: ConfigNode, owned: Ownership | None) -> _Nod
 @pause_gc()
 def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Ownership) -> Plan:
     """Return the changes that bring the declared nodes to the device and remove those that are no longer declared."""
-    planner = _Planner(desired.mask)
+    mask, planner = desired.mask, _Planner(desired.mask)
     observed = assume_users(observed, ownership, desired)
+    declared, waiting, released = restore_originals(desired, observed, ownership)
+    desired, observed, forms = apply_forms(declared, observed, ownership.forms)
     edits, children, pending = planner.plan_children(desired, observed, ownership, ())
     edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
+    originals = collect_originals(edit, desired, ownership, waiting)
+    # Until the write is known to have happened, what it restores is still to be restored.
+    pending_originals = {original.path: original for original in (*ownership.originals, *originals)}
+    described = [(form.is_verified, describe_form(form, declared, observed, ownership)) for form in forms]
     return Plan(
-        changes=tuple(list_edit_changes(edit, ownership, desired.mask)),
+        changes=tuple(list_edit_changes(edit, ownership, mask)),
         edit=edit,
+        declared=declared,
         desired=desired,
-        ownership=Ownership(children),
-        pending_ownership=Ownership(pending),
+        ownership=Ownership(children, originals=tuple(originals), forms=tuple(forms)),
+        pending_ownership=Ownership(pending, originals=tuple(pending_originals.values()), forms=ownership.forms),
+        previous_ownership=ownership,
         owned_entries=planner.owned_entries,
-        removed_entries=planner.removed_entries,
-        retained=tuple(format_owned_path(trail, ownership, desired.mask) for trail in planner.retained),
+        removed_entries=planner.removed_entries + released,
+        retained=tuple(format_owned_path(trail, ownership, mask) for trail in planner.retained),
+        rewritten=tuple(change for is_verified, change in described if is_verified),
+        unverified=tuple(change for is_verified, change in described if not is_verified),
     )
 
 
-def is_applied(plan: Plan, observed: ConfigNode) -> bool:
-    """Return True if the device shows the result of the plan. Secrets are not compared."""
+def plan_remainder(plan: Plan, observed: ConfigNode) -> EditNode:
+    """Return the part of a plan's result that the device does not show. Secrets are not compared."""
     planner = _Planner(plan.desired.mask, verifying=True)
     observed = assume_users(observed, plan.ownership, plan.desired)
     edits, _, _ = planner.plan_children(plan.desired, observed, plan.pending_ownership, ())
-    return not any(_is_change(edit) for edit in edits)
+    return EditNode("merge", plan.desired, observed, [edit for edit in edits if _is_change(edit)])
+
+
+def is_applied(plan: Plan, observed: ConfigNode) -> bool:
+    """Return True if the device shows the result of the plan."""
+    return not plan_remainder(plan, apply_forms(plan.declared, observed, plan.pending_ownership.forms)[1]).children
 
 
 def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:
     """Return the record after a successful write, given the configuration that was read back."""
-    return _settle(plan.ownership, plan.edit, observed, plan.desired.mask, is_new=False)
+    owned = _settle(plan.ownership, plan.edit, observed, plan.desired.mask, is_new=False)
+    if plan.changes:
+        owned = replace(owned, originals=collect_side_effects(plan, owned, observed))
+    return release_restored(owned, plan.declared, plan.declared.mask)
 
 
 def _settle(

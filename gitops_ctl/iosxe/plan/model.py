@@ -1,7 +1,7 @@
 """The plan for one device."""
 
 import hashlib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final, Literal
 
@@ -24,6 +24,7 @@ class Change:
         key: the top-level key of the configuration.
         desired, observed: the value, `present` for a node without one, or empty if the node is absent.
         fingerprint: set for a secret or write-only leaf, whose value is not compared with the device.
+        restores: the change writes back what the device had before the data that has left Git.
     """
 
     operation: Literal["create", "update", "remove", "move"]
@@ -33,6 +34,7 @@ class Change:
     desired: str = ""
     observed: str = ""
     fingerprint: str = ""
+    restores: bool = False
 
     @property
     def path(self) -> str:
@@ -68,27 +70,52 @@ class EditNode:
         assert node is not None
         return node
 
+    def build_result(self) -> ConfigNode:
+        """Return the node as it is after the edit, with the content that is not ours."""
+        observed = self.observed
+        if self.desired and (observed is None or self.operation == "replace" or observed.schema.kind == "leaf"):
+            return self.desired
+        children = dict(self.node.children)
+        for child in self.children:
+            for node in (*child.displaced, *([child.node] if child.operation == "remove" or child.move_last else [])):
+                del children[node.node_id]
+            if child.operation != "remove":
+                children[child.node.node_id] = child.build_result()
+        return replace(self.node, children=children)
+
 
 @dataclass(frozen=True, eq=False, repr=False)
 class Plan:
     """The changes that turn the observed configuration into the desired one.
 
     Attributes:
+        declared: the data, and the originals that are to be restored.
+        desired: the same, with the device's own forms in place of what it has rewritten.
         ownership: what is owned once the edit is applied; pass the plan to `settle_ownership` to get the record.
         pending_ownership: the record to store before the edit is sent. It is right whether or not the edit is applied.
         owned_entries: list entries that were owned before this plan.
         removed_entries: those of them that the plan removes or empties.
         retained: paths of entries that have left the data but stay, because they hold configuration that is not ours.
+        rewritten: declared values that the device keeps in another form.
+        unverified: declared values, and removals, that were sent and that the device does not show.
     """
 
     changes: tuple[Change, ...]
     edit: EditNode
+    declared: DesiredConfig
     desired: DesiredConfig
     ownership: Ownership
     pending_ownership: Ownership
+    previous_ownership: Ownership
     owned_entries: int
     removed_entries: int
     retained: tuple[str, ...]
+    rewritten: tuple[Change, ...]
+    unverified: tuple[Change, ...]
+
+    @property
+    def observed(self) -> ConfigNode:
+        return self.edit.node
 
     @property
     def is_mass_removal(self) -> bool:

@@ -2,7 +2,7 @@
 
 import hashlib
 from collections.abc import Collection, Iterator
-from typing import Final
+from typing import Final, TypeAlias
 
 import msgspec
 from msgspec.structs import replace
@@ -11,12 +11,52 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.iosxe.mapping.device_forms import resolve_synonym
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.spanning_tree import parse_entry_id
-from gitops_ctl.iosxe.mapping.tree import ConfigNode
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, NodeId
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 
 UNKNOWN: Final = "?"
 _HIDDEN: Final = "\t\t"
+
+NodePath: TypeAlias = tuple[NodeId, ...]
+"""The ids of the nodes from below `native` down to a node. A secret key is replaced by its fingerprint."""
+
+
+class Original(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
+    """What the device had at a path before the data changed it.
+
+    Attributes:
+        key: the top-level key of that data.
+        content: the encoded node, encrypted if `is_sealed`; empty if the device had none.
+        is_entry: the content is a list entry with only the children that the data declared.
+        causes: other paths whose write replaced the node. It is restored once none of them is declared.
+    """
+
+    path: NodePath
+    key: str
+    content: str = ""
+    is_sealed: bool = False
+    is_entry: bool = False
+    causes: tuple[NodePath, ...] = ()
+
+
+class DeviceForm(msgspec.Struct, frozen=True, array_like=True, omit_defaults=True):
+    """What a device shows in place of the nodes that were sent.
+
+    Attributes:
+        key: the top-level key of the data.
+        is_verified: the shown nodes stand for the same setting. If not, the value did not come back.
+        is_order: `sent` is a list, whose entries the device shows in another order.
+        sent_hash, shown_hash: fingerprints of the data and of the device. The record holds while both are unchanged.
+    """
+
+    sent: tuple[NodePath, ...]
+    shown: tuple[NodePath, ...]
+    key: str
+    is_verified: bool = False
+    is_order: bool = False
+    sent_hash: str = ""
+    shown_hash: str = ""
 
 
 class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
@@ -33,6 +73,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         readable: the device shows this secret or write-only leaf, so its absence is drift.
         expected: the node is implicit, or its write is not confirmed. It is ours only if the device has the content with
             this hash. "?" for an entry of which only what is below can be ours.
+        originals, forms: in the root only.
     """
 
     children: dict[str, "Ownership"] = msgspec.field(default_factory=dict, name="c")
@@ -44,11 +85,13 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     fingerprint: str = msgspec.field(default="", name="f")
     readable: bool = msgspec.field(default=False, name="r")
     expected: str = msgspec.field(default="", name="x")
+    originals: tuple[Original, ...] = msgspec.field(default=(), name="o")
+    forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
 
 
 def encode_ownership(ownership: Ownership) -> str:
     """Return the compact form that is stored in status; empty if nothing is owned."""
-    return pack_record(ownership) if ownership.children else ""
+    return pack_record(ownership) if ownership.children or ownership.originals or ownership.forms else ""
 
 
 def decode_ownership(text: str) -> Ownership:
@@ -132,9 +175,13 @@ def confirm_record(record: Ownership | None, observed: ConfigNode | None) -> Own
 
 def release_keys(ownership: Ownership, keys: Collection[str]) -> Ownership:
     """Forget what these top-level keys declared, without removing it from the device."""
+    if not keys:
+        return ownership
     children = {}
     for node_id, child in ownership.children.items():
         remaining = release_keys(child, keys)
         if child.key not in keys or any(not below.implicit for below in remaining.children.values()):
             children[node_id] = remaining
-    return replace(ownership, children=children)
+    originals = tuple(original for original in ownership.originals if original.key not in keys)
+    forms = tuple(form for form in ownership.forms if form.key not in keys)
+    return replace(ownership, children=children, originals=originals, forms=forms)

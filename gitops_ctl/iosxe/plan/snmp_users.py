@@ -51,12 +51,12 @@ def _assume(parent: ConfigNode, node_id: tuple[str, ...], record: Ownership) -> 
     return node
 
 
-def address_users(edit: EditNode, *, reversing: bool) -> EditNode:
-    """Send a changed user whole, as it is one command. That cannot be undone, because the old passwords are not known."""
+def address_users(edit: EditNode) -> EditNode:
+    """Send a changed user whole, as it is one command."""
     children = []
     for child in edit.children:
         if not isinstance(child.observed, AssumedNode):
-            children.append(address_users(child, reversing=reversing))
-        elif not reversing:
+            children.append(address_users(child))
+        else:
             children.append(child if child.operation == "remove" else replace(child, operation="replace"))
     return replace(edit, children=children)

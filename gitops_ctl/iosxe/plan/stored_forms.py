@@ -10,16 +10,16 @@ from gitops_ctl.iosxe.plan.model import EditNode
 from gitops_ctl.iosxe.plan.snmp_users import address_users
 
 
-def address_edit(edit: EditNode, *, reversing: bool = False) -> EditNode:
+def address_edit(edit: EditNode) -> EditNode:
     """Return the edit of `native` as it must be sent. Every edit that is made from a parsed tree needs this."""
-    return replace(edit, children=[_address_section(child, reversing=reversing) for child in edit.children])
+    return replace(edit, children=[_address_section(child) for child in edit.children])
 
 
-def _address_section(edit: EditNode, *, reversing: bool) -> EditNode:
+def _address_section(edit: EditNode) -> EditNode:
     if edit.node.node_id == SPANNING_TREE:
         return _address_spanning_tree(edit)
     if edit.node.node_id == ("snmp-server",):
-        return address_users(edit, reversing=reversing)
+        return address_users(edit)
     return _remove_synonyms(edit) if edit.node.node_id == ("router",) else edit
 
 

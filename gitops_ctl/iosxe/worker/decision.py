@@ -1,5 +1,6 @@
 """Decide what follows from a comparison with the device. No I/O."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import Enum, auto
@@ -15,10 +16,13 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.iosxe.plan.model import Change
 from gitops_ctl.iosxe.worker.model import Readiness, Trigger
 from gitops_ctl.iosxe.worker.transaction.model import TransactionMode, TransactionReason
+from gitops_ctl.iosxe.worker.unverified import describe_unverified, list_names
 
 INVALID_REASON: Final = "ConfigurationInvalid"
+UNVERIFIED_REASON: Final = "ValueUnverified"
 IN_SYNC: Final = Readiness("InSync", "InSync", "the device has the declared configuration", "Ready")
 PAUSED: Final = Readiness("Paused", "Paused", "driftPolicy is pause: the device is not contacted", "Ready")
 
@@ -41,6 +45,8 @@ class DecisionInputs:
 
     Attributes:
         is_requested: the `requested-at` annotation has a value that is not handled yet.
+        unverified: values that were written and did not come back. They are not part of the plan.
+        rewritten: values that the device keeps in another form.
     """
 
     spec: IOSXEConfigSpec
@@ -51,6 +57,8 @@ class DecisionInputs:
     is_requested: bool
     is_read_only: bool
     now: datetime
+    unverified: Sequence[Change] = ()
+    rewritten: Sequence[Change] = ()
 
     @property
     def is_due(self) -> bool:
@@ -71,6 +79,17 @@ class ConfigDecision:
 
 def decide(inputs: DecisionInputs) -> ConfigDecision:
     """Return the next step for an object that is not paused and has no unfinished write."""
+    decision = _decide(inputs)
+    if decision.readiness is not IN_SYNC:
+        return decision
+    if inputs.unverified:
+        readiness = Readiness("Drifted", UNVERIFIED_REASON, describe_unverified(inputs.unverified), "Ready")
+        return replace(decision, readiness=readiness)
+    note = f"; it keeps {list_names(inputs.rewritten)} in a form of its own" if inputs.rewritten else ""
+    return replace(decision, readiness=replace(IN_SYNC, message=IN_SYNC.message + note))
+
+
+def _decide(inputs: DecisionInputs) -> ConfigDecision:
     plan = inputs.plan
     if inputs.spec.drift_policy == "report":
         message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
@@ -204,4 +223,5 @@ def _lacks_rollback(plan: PublishedPlan, mode: TransactionMode) -> bool:
 
 def _count_changes(plan: PublishedPlan) -> str:
     total = plan.counts.total
-    return f"the device differs from Git in {total} {'place' if total == 1 else 'places'}"
+    restored = f" ({plan.restored} to be restored to what it had before)" if plan.restored else ""
+    return f"the device differs from Git in {total} {'place' if total == 1 else 'places'}{restored}"

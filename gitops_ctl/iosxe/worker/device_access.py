@@ -6,20 +6,23 @@ from dataclasses import dataclass
 
 from lxml import etree
 
+from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device.chassis import require_chassis
-from gitops_ctl.device.netconf.client import SshEndpoint
+from gitops_ctl.device.netconf.client import NetconfRefused, SshEndpoint
+from gitops_ctl.device.netconf.editor import is_sync_refusal
 from gitops_ctl.device.operational import queries
 from gitops_ctl.device.worker.device_context import DeviceContext
 from gitops_ctl.fleet.identity import canonical_identity
+from gitops_ctl.iosxe.worker.chassis_checks import ChassisCheck
 from gitops_ctl.iosxe.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.iosxe.worker.model import CLUSTER_RETRY_S, LOGIN_RETRY_S, ConfigBlocked
 from gitops_ctl.iosxe.worker.transaction.model import RunningConfig, TransactionReason
 from gitops_ctl.iosxe.worker.transaction.run import read_running
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class DeviceAccess:
     """A CiscoDevice with usable credentials."""
 
@@ -27,17 +30,28 @@ class DeviceAccess:
     context: DeviceContext
     endpoint: SshEndpoint
     physical_identity: str
+    _is_verified: bool = False
 
     async def read(self, subtree: etree._Element) -> RunningConfig:
         """Read a part of the running configuration; raises ConfigBlocked."""
         async with self._report_errors():
             return await read_running(self.deps.netconf, self.endpoint, subtree)
 
+    async def identify(self, observation: RunningConfig, check: ChassisCheck) -> None:
+        """Raise ConfigBlocked if a read came from another chassis. A device without an identity is only read."""
+        text = b"" if observation.native is None else etree.tostring(observation.native)
+        seen = self.endpoint, self.physical_identity, digest_bytes(text), self.deps.worker.clock.boot_s()
+        if self.physical_identity and not check.holds(*seen):
+            await self.verify_chassis()
+            check.record(*seen)
+
     async def verify_chassis(self) -> None:
         """Raise ConfigBlocked if the device shows chassis serial numbers and the declared one is not among them.
 
         A stack shows one per member. A device without a hardware inventory is identified by its pinned host key alone.
         """
+        if self._is_verified:
+            return
         if not self.physical_identity:
             message = f"set spec.physicalIdentity of CiscoDevice {self.endpoint.name} to the chassis serial number"
             raise ConfigBlocked("PhysicalIdentityInvalid", message, retry_s=CLUSTER_RETRY_S)
@@ -46,6 +60,7 @@ class DeviceAccess:
                 serial = await queries.read_chassis_serial(session, self.physical_identity)
             if serial.value:
                 require_chassis(serial, expected=canonical_identity(self.physical_identity), subject=self.endpoint.name)
+        self._is_verified = True
 
     @asynccontextmanager
     async def _report_errors(self) -> AsyncIterator[None]:
@@ -53,6 +68,8 @@ class DeviceAccess:
             yield
         except GitopsError as error:
             self.deps.worker.count_result("config", False)
+            if isinstance(error, NetconfRefused) and is_sync_refusal(error):
+                raise ConfigBlocked(TransactionReason.SYNCING.value, error.message) from None
             if isinstance(error, TransientError):
                 raise ConfigBlocked(TransactionReason.UNREACHABLE.value, error.message) from None
             raise ConfigBlocked(error.reason, error.message, retry_s=LOGIN_RETRY_S) from None

@@ -6,6 +6,7 @@ from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.iosxe.worker.chassis_checks import ChassisCheck
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess
 from gitops_ctl.iosxe.worker.planner import ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.store import ConfigStore
@@ -25,7 +26,7 @@ def format_profile(profile: Profile) -> dict[str, str | None]:
 
 
 async def observe_device(
-    store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner
+    store: ConfigStore, device: DeviceAccess, planner: ConfigPlanner, chassis: ChassisCheck
 ) -> tuple[etree._Element, Profile, RunningConfig]:
     """Render for the device and return the filter, its profile and its configuration.
 
@@ -39,6 +40,7 @@ async def observe_device(
         rendered = Profile()
         subtree = await planner.render(rendered)
     observation = await device.read(subtree)
+    await device.identify(observation, chassis)
     version = None if observation.native is None else observation.native.findtext("{*}version")
     profile = Profile((version or known.release).strip()[:_MAX_RELEASE_LENGTH], observation.platform)
     if profile != known or profile != rendered:

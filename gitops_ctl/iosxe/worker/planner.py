@@ -13,19 +13,21 @@ from gitops_ctl.api.cisco.iosxe_config_status import MAX_OWNERSHIP_LENGTH, Chang
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
-from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter, build_reverse_edit
+from gitops_ctl.iosxe.mapping.edit import build_filter
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.moved_nodes import move_ownership
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import DesiredConfig
-from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, is_applied, settle_ownership
+from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, settle_ownership
 from gitops_ctl.iosxe.plan.management import ManagementPath, is_management_change, is_management_cli
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.iosxe.worker.store import ConfigStore
 from gitops_ctl.iosxe.worker.transaction.model import CliBlock, PreparedChange, RunningConfig, TransactionMode
+from gitops_ctl.iosxe.worker.unverified import is_accepted
 
 T = TypeVar("T")
 
@@ -40,6 +42,7 @@ class Comparison:
 
     Attributes:
         digest: covers the changes and the CLI blocks, and is valid for one generation of one object only.
+        unverified: the values that did not come back, without those that the spec accepts.
     """
 
     observation: RunningConfig
@@ -47,6 +50,7 @@ class Comparison:
     changes: tuple[Change, ...]
     cli: tuple[CliBlock, ...]
     digest: str
+    unverified: tuple[Change, ...] = ()
 
     @property
     def mode(self) -> TransactionMode:
@@ -97,8 +101,10 @@ class ConfigPlanner:
             )
             self._profile = profile
             subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
-            if subtree.find("{*}version") is None:
-                etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, "version").text)
+            # The release chooses the facts, and the hostname tells two chassis with the same configuration apart.
+            for name in ("version", "hostname"):
+                if subtree.find(f"{{*}}{name}") is None:
+                    etree.SubElement(subtree, etree.QName(etree.QName(subtree).namespace, name).text)
             return subtree
 
         try:
@@ -125,7 +131,9 @@ class ConfigPlanner:
             # Neither a secret on the device nor CLI text can be compared, so neither is drift.
             changes, cli = tuple(change for change in changes if not _is_incomparable(change)), ()
         blocks = [[block.id, block.content] for block in cli]
-        return Comparison(observation, plan, changes, cli, digest([store.uid, store.generation, plan.digest, blocks]))
+        unverified = tuple(item for item in plan.unverified if not is_accepted(item, store.spec.accept_unverified))
+        plan_digest = digest([store.uid, store.generation, plan.digest, blocks])
+        return Comparison(observation, plan, changes, cli, plan_digest, unverified)
 
     async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
         """Return the plan as status shows it. `management` is needed if a write would lack a rollback.
@@ -147,30 +155,27 @@ class ConfigPlanner:
             ),
             owned_entries=plan.owned_entries,
             removed_entries=plan.removed_entries,
+            restored=sum(change.restores for change in comparison.changes) or None,
             consents_needed=tuple(consents),
         )
 
-    async def prepare(self, comparison: Comparison) -> tuple[PreparedChange, str]:
-        """Return what to send, and the ownership to record before it is sent."""
-        plan = comparison.plan
+    async def prepare(self, comparison: Comparison, *, is_repair: bool) -> tuple[PlanSteps, PreparedChange, str]:
+        """Return the steps of the write, what to send, and the ownership to record before it is sent."""
+        plan, accepted = comparison.plan, self._store.spec.accept_unverified
 
-        def prepare() -> tuple[PreparedChange, str]:
-            needs_reverse = bool(plan.changes) and not comparison.mode.has_rollback_timer
-            change = PreparedChange(
-                edit=build_edit(plan) if plan.changes else None,
-                is_applied=lambda native: is_applied(plan, parse_native(native, self.mask, self._profile)),
-                reverse_edit=build_reverse_edit(plan) if needs_reverse else None,
-                cli=comparison.cli,
-            )
-            return change, _encode_within_limit(plan.pending_ownership)
+        def prepare() -> tuple[PlanSteps, PreparedChange, str]:
+            steps = PlanSteps(plan, self._profile, accepted=accepted, is_repair=is_repair)
+            return steps, steps.prepare(comparison.cli), _encode_within_limit(plan.pending_ownership)
 
         return await self._run(prepare)
 
-    async def settle(self, plan: Plan, native: etree._Element | None) -> str:
-        """Return the ownership of a device that has the plan's configuration."""
-        return await self._run(
-            lambda: _encode_within_limit(settle_ownership(plan, parse_native(native, self.mask, self._profile)))
-        )
+    async def settle(self, steps: PlanSteps, native: etree._Element | None) -> str:
+        """Return the ownership after a write."""
+        return await self._run(lambda: _encode_within_limit(steps.settle(native)))
+
+    async def adopt(self, plan: Plan) -> str:
+        """Return the ownership of a device that already has the plan's configuration."""
+        return await self._run(lambda: _encode_within_limit(settle_ownership(plan, plan.observed)))
 
     async def hash_spec(self) -> str:
         """Return the digest of what the spec puts on the device."""

@@ -7,7 +7,7 @@ import asyncio
 from collections.abc import Callable
 from concurrent.futures import Executor
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import Final
 
@@ -21,6 +21,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.management import build_management_filter, find_management_path
 from gitops_ctl.iosxe.worker import status as statuses
+from gitops_ctl.iosxe.worker.chassis_checks import ChassisCheck
 from gitops_ctl.iosxe.worker.cli_blocks import list_block_states
 from gitops_ctl.iosxe.worker.decision import (
     INVALID_REASON,
@@ -62,6 +63,7 @@ class _Schedule:
     due_s: float = 0.0
     failures: int = 0
     waits: ConfigAction | None = None
+    chassis: ChassisCheck = field(default_factory=ChassisCheck)
 
 
 class ConfigReconciler:
@@ -150,6 +152,7 @@ class _Reconcile:
         except PlanOutdated:
             return self._back_off(*DEVICE_RETRY_S)
         except ConfigBlocked as blocked:
+            self._schedule.chassis.forget()
             await self._report_unsent("Blocked", blocked.readiness)
             return self._back_off(*blocked.retry_s)
         except InvalidSpec as invalid:
@@ -196,6 +199,8 @@ class _Reconcile:
                 is_requested=store.is_requested,
                 is_read_only=self._worker.read_only,
                 now=self._worker.clock.wall(),
+                unverified=comparison.unverified,
+                rewritten=comparison.plan.rewritten,
             )
         )
         record = await self._build_record(planner, plan, decision.trigger, subtree)
@@ -214,7 +219,7 @@ class _Reconcile:
     async def _observe(
         self, device: DeviceAccess, planner: ConfigPlanner
     ) -> tuple[etree._Element, Profile, Comparison]:
-        subtree, profile, observation = await observe_device(self._store, device, planner)
+        subtree, profile, observation = await observe_device(self._store, device, planner, self._schedule.chassis)
         self._worker.count_result("config", True)
         return subtree, profile, await planner.compare(observation)
 
@@ -237,11 +242,17 @@ class _Reconcile:
             "cli": list_block_states(store.spec.cli, store.status.cli),
             "phase": decision.readiness.phase,
         }
-        status = statuses.set_differences(store.status.model_copy(update=observed), comparison.changes, store.inline)
+        status = statuses.set_differences(
+            store.status.model_copy(update=observed),
+            comparison.changes,
+            comparison.unverified,
+            comparison.plan.rewritten,
+            store.inline,
+        )
         if decision.action is ConfigAction.BLOCK:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)
         elif decision.action is ConfigAction.ADOPT:
-            ownership = await planner.settle(comparison.plan, comparison.observation.native)
+            ownership = await planner.adopt(comparison.plan)
             status = statuses.record_adoption(status, record, ownership, now)
         else:
             status = statuses.clear_unsent_outcome(status, store.generation)

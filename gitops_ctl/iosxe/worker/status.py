@@ -10,6 +10,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     MAX_DRIFT_ENTRIES,
     MAX_DRIFT_VALUE_LENGTH,
     MAX_HISTORY_ENTRIES,
+    MAX_REWRITTEN_ENTRIES,
     ApplyRecord,
     ChangeCounts,
     DriftEntry,
@@ -89,17 +90,28 @@ def set_readiness(status: IOSXEConfigStatus, readiness: Readiness, generation: i
     )
 
 
-def set_differences(status: IOSXEConfigStatus, changes: Sequence[Change], keys: Collection[str]) -> IOSXEConfigStatus:
-    """List the differences and the state of each top-level key. Call it after the phase is set."""
+def set_differences(
+    status: IOSXEConfigStatus,
+    planned: Sequence[Change],
+    unverified: Sequence[Change],
+    kept: Sequence[Change],
+    keys: Collection[str],
+) -> IOSXEConfigStatus:
+    """List the differences, the values `kept` in another form, and each key's state. Call it after the phase is set."""
+    changes = (*planned, *unverified)
     counts = Counter(change.key for change in changes)
     differing = _FAMILY_STATES.get(status.phase or "", "Pending")
     families = tuple(
         FamilyStatus(name=key, state=differing if counts[key] else "InSync", changes=counts[key])
         for key in sorted({*keys, *counts} - {""})
     )
-    entries = tuple(map(_build_drift_entry, changes[:MAX_DRIFT_ENTRIES]))
+    entries = tuple(
+        _build_drift_entry(change, is_unverified=index >= len(planned))
+        for index, change in enumerate(changes[:MAX_DRIFT_ENTRIES])
+    )
+    rewritten = tuple(map(_build_drift_entry, kept[:MAX_REWRITTEN_ENTRIES]))
     drift = (status.drift or DriftStatus()).model_copy(update={"total": len(changes), "entries": entries})
-    return status.model_copy(update={"families": families, "drift": drift})
+    return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
 
 
 def set_unsent_outcome(
@@ -179,13 +191,15 @@ def record_write(
     return status.model_copy(update=update)
 
 
-def _build_drift_entry(change: Change) -> DriftEntry:
+def _build_drift_entry(change: Change, *, is_unverified: bool = False) -> DriftEntry:
     return DriftEntry(
         operation=change.operation,
         pointer=truncate(change.pointer, limit=MAX_PATH_LENGTH),
         path=truncate(change.path, limit=MAX_PATH_LENGTH),
         desired=truncate(change.desired, limit=MAX_DRIFT_VALUE_LENGTH) or None,
         observed=truncate(change.observed, limit=MAX_DRIFT_VALUE_LENGTH) or None,
+        restores=change.restores or None,
+        unverified=is_unverified or None,
     )
 
 

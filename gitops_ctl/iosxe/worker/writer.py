@@ -1,5 +1,6 @@
 """Run or recover one transaction: hold the mutation Lease, record each step in status, then record the outcome."""
 
+import asyncio
 import base64
 import math
 import zlib
@@ -13,8 +14,10 @@ from lxml import etree
 
 from gitops_ctl.api.cisco.iosxe_config_status import PublishedPlan
 from gitops_ctl.core.duration import to_seconds
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.device.worker.network.maintenance import LeaseUnavailable, hold_for_write, release_after_write
+from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.cli_blocks import mark_blocks
 from gitops_ctl.iosxe.worker.decision import describe_failure, find_failure, permits_plan
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess
@@ -54,6 +57,7 @@ class _LockedPlan:
 
     published: PublishedPlan
     comparison: Comparison
+    steps: PlanSteps
     pending_ownership: str
 
 
@@ -73,6 +77,7 @@ class DeviceWriter:
         self._worker = device.deps.worker
         self._locked: _LockedPlan | None = None
         self._renew_at_s = -math.inf
+        self._lease_lock = asyncio.Lock()
         self._context = TransactionContext(
             client=device.deps.netconf,
             endpoint=device.endpoint,
@@ -82,7 +87,11 @@ class DeviceWriter:
             digest_key=mask_key,
             # `permits_plan` checks the opt-in, on the grant as it is right before the first step.
             options=TransactionOptions(
-                confirm_timeout_s=record.confirm_timeout_s, write_startup=record.write_startup, allow_without_timer=True
+                confirm_timeout_s=record.confirm_timeout_s,
+                write_startup=record.write_startup,
+                allow_without_timer=True,
+                # What looks like drift may be the device's own form, shown only since its last sync.
+                force_sync=record.trigger == "Drift" and any(record.counts.values()),
             ),
             list_secrets=lambda: secrets,
         )
@@ -98,8 +107,10 @@ class DeviceWriter:
             comparison = await planner.compare(observation)
             if (comparison.digest, comparison.mode) != (planned.digest, planned.mode):
                 raise PlanOutdated
-            change, pending_ownership = await planner.prepare(comparison)
-            self._locked = _LockedPlan(published, comparison, pending_ownership)
+            steps, change, pending_ownership = await planner.prepare(
+                comparison, is_repair=self._record.trigger != "Change"
+            )
+            self._locked = _LockedPlan(published, comparison, steps, pending_ownership)
             return change
 
         await self._device.verify_chassis()
@@ -110,9 +121,11 @@ class DeviceWriter:
             comparison = self._locked.comparison
             after = outcome.running if comparison.changes else comparison.observation.native
             with suppress(InvalidSpec):  # the outcome must be recorded; the next check reports the limit
-                ownership = await planner.settle(comparison.plan, after)
+                ownership = await planner.settle(self._locked.steps, after)
         if outcome.result is TransactionResult.REJECTED:
             pointer = locate_refusal(planned.changes, outcome.error_paths, outcome.message)
+        elif self._locked is not None and self._locked.steps.failed_value is not None:
+            pointer = self._locked.steps.failed_value.pointer
         return await self._finish(
             FinishedWrite(record=self._record, outcome=outcome, ownership=ownership, pointer=pointer)
         )
@@ -131,8 +144,12 @@ class DeviceWriter:
     async def _run(self, transaction: Awaitable[TransactionOutcome]) -> TransactionOutcome:
         clock = self._worker.clock
         started_s = clock.boot_s()
+        renewal = asyncio.create_task(self._renew_lease())
         try:
-            outcome = await transaction
+            try:
+                outcome = await transaction
+            finally:
+                renewal.cancel()
         except Exception:
             if not self._store.status.attempt:
                 await self._release_lease()
@@ -140,18 +157,26 @@ class DeviceWriter:
         self._device.deps.observe_write(self._record.trigger, outcome.result.value, clock.boot_s() - started_s)
         return outcome
 
+    async def _renew_lease(self) -> None:
+        """One commit can take longer than the Lease lasts. A failure here is met again at the next step."""
+        while True:
+            await self._worker.clock.sleep(_RENEW_S)
+            with suppress(ConfigBlocked, GitopsError):
+                await self._hold_lease()
+
     async def _hold_lease(self) -> None:
-        now_s = self._worker.clock.boot_s()
-        if now_s < self._renew_at_s:
-            return
-        duration_s = self._record.confirm_timeout_s + LEASE_MARGIN_S
-        try:
-            await hold_for_write(self._worker, self._device.context, uid=self._store.uid, duration_s=duration_s)
-        except LeaseUnavailable as error:
-            raise ConfigBlocked(
-                "LeaseUnavailable", error.message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
-            ) from None
-        self._renew_at_s = now_s + _RENEW_S
+        async with self._lease_lock:
+            now_s = self._worker.clock.boot_s()
+            if now_s < self._renew_at_s:
+                return
+            duration_s = self._record.confirm_timeout_s + LEASE_MARGIN_S
+            try:
+                await hold_for_write(self._worker, self._device.context, uid=self._store.uid, duration_s=duration_s)
+            except LeaseUnavailable as error:
+                raise ConfigBlocked(
+                    "LeaseUnavailable", error.message, phase="LeaseBlocked", retry_s=CLUSTER_RETRY_S
+                ) from None
+            self._renew_at_s = now_s + _RENEW_S
 
     async def _release_lease(self) -> None:
         await release_after_write(self._worker, self._device.context, uid=self._store.uid)

@@ -65,7 +65,9 @@ def build_change(**fields):
     change = PreparedChange(
         edit=vlans(vlan(20, operation="remove"), vlan(30, SECRET)),
         is_applied=lambda obj: list_vlans(obj).keys() & {20, 30} == {30},
-        reverse_edit=vlans(vlan(20, "retired"), vlan(30, operation="remove")),
+        build_reverse=lambda before, now: (
+            None if list_vlans(before) == list_vlans(now) else vlans(vlan(20, "retired"), vlan(30, operation="remove"))
+        ),
     )
     return replace(change, **fields)
 

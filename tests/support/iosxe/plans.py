@@ -3,13 +3,14 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter, build_reverse_edit
+from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied, settle_ownership
 from gitops_ctl.iosxe.plan.ordering import is_order_significant
 from gitops_ctl.iosxe.plan.ownership import decode_ownership, encode_ownership, release_keys
+from gitops_ctl.iosxe.plan.reverse import plan_reverse
 
 
 class ManagedDevice:
@@ -23,8 +24,9 @@ class ManagedDevice:
         desired = render_configuration(configuration, mask=SecretMask(b"key"), **secrets)
         return compute_plan(desired, self.observe(desired), decode_ownership(self.record))
 
-    def observe(self, desired):
-        return parse_native(self.datastore.read(build_filter(desired, decode_ownership(self.record))))
+    def observe(self, desired, plan=None):
+        ownership = plan.previous_ownership if plan else decode_ownership(self.record)
+        return parse_native(self.datastore.read(build_filter(desired, ownership)))
 
     def apply(self, configuration, **secrets):
         plan = self.plan(configuration, **secrets)
@@ -36,6 +38,9 @@ class ManagedDevice:
         self.record = encode_ownership(settle_ownership(plan, observed))
         assert self.plan(configuration, **secrets).changes == ()
         return plan
+
+    def reverse(self, plan):
+        self.datastore.edit(build_edit(plan_reverse(plan.observed, self.observe(plan.desired, plan), plan.edit)))
 
     def interrupt(self, configuration, *, applied):
         """Leave what a write leaves when its outcome is a failure, or is never recorded."""
@@ -61,6 +66,12 @@ def describe(node):
     }
     order = [node_id for node_id, child in node.children.items() if is_order_significant(child.schema)]
     return node.value, children, sorted(order, key=lambda node_id: node_id[0])
+
+
+def list_values(snapshot, path=()):
+    value, children, _ = snapshot
+    below = (list_values(child, (*path, node_id)) for node_id, child in children.items())
+    return set().union(*below) if children else {(*path, value) if value else path}
 
 
 def expect(configuration):
@@ -129,6 +140,8 @@ TRANSITIONS = {
     "leaf-list order": (resolvers(1, 2, 3), resolvers(4, 3, 1)),
     "list order": (classes("A", "B", "class-default"), classes("B", "C", "A", "class-default")),
 }
+IMPORTED = {("vlan-list", "10"), ("no-vrf-ordered", "192.0.2.1"), ("no-vrf-ordered", "192.0.2.3")}
+"""Entries that are the same on both sides of a transition, and so are deleted."""
 
 
 class PlanCases:
@@ -146,7 +159,7 @@ class PlanCases:
         assert plan.changes
         assert after != before
 
-        device.datastore.edit(build_reverse_edit(plan))
+        device.reverse(plan)
         assert device.snapshot() == before
         assert not is_applied(plan, device.observe(plan.desired))
 
@@ -239,11 +252,51 @@ class PlanCases:
         device.apply({})
         assert device.snapshot() == expect(acl(web(22)) | port())
 
-    def test_a_lost_write_of_one_command_is_removed_whole(self, device):
+    def test_a_lost_write_of_one_command_is_undone_whole(self, device):
         device.edit_by_hand(acl(web(80), web(22)) | port())
         device.interrupt(acl(web(443)) | trunk(vlans=ODD_VLANS), applied=True)
         device.apply({})
-        assert device.snapshot() == expect(acl(web(22, sequence=20)) | port())
+        assert device.snapshot() == expect(acl(web(80), web(22)) | port())
+
+    @pytest.mark.parametrize("name", [name for name in TRANSITIONS if "partial" not in name])
+    def test_what_was_set_by_hand_is_restored(self, device, name):
+        by_hand, ours = TRANSITIONS[name]
+        device.edit_by_hand(by_hand)
+        first = list_values(device.snapshot())
+        device.apply(ours)
+        device.apply(ours | {"cdp": {"holdtime": 30}})
+        device.apply({})
+        imported = {path for path in first if path[-1] in IMPORTED}
+        assert (list_values(device.snapshot()) | imported, device.record) == (first, "")
+
+    def test_an_imported_entry_is_deleted_also_after_it_was_changed(self, device):
+        device.edit_by_hand(vlans({"id": 10, "name": "users"}))
+        device.apply(vlans({"id": 10, "name": "users"}))
+        device.apply(vlans({"id": 10, "name": "staff"}))
+        device.apply({})
+        assert device.snapshot() == expect({})
+
+    def test_an_entry_that_was_only_added_to_stays_as_it_was(self, device):
+        device.edit_by_hand(acl(web(80)))
+        device.apply(acl(web(80), web(22)))
+        device.apply({})
+        assert device.snapshot() == expect(acl(web(80)))
+
+    def test_repaired_drift_is_not_restored(self, device):
+        device.edit_by_hand(port())
+        device.apply(port(shutdown=False, description="ours"))
+        device.edit_by_hand(port(shutdown=True, description="by-hand"))
+        device.apply(port(shutdown=False, description="ours"))
+        device.apply({})
+        assert device.snapshot() == expect(port())
+
+    def test_a_replaced_secret_is_restored_without_being_stored(self, device):
+        device.apply(vlans(10))
+        device.edit_by_hand(user(secret="old-value", secret_encryption="9"))
+        device.apply(vlans(10) | user(secret="new-value", secret_encryption="0"))
+        record = decode_ownership(device.record)
+        assert "-value" not in repr((record, device.apply({}).changes))
+        assert device.snapshot() == expect(user(secret="old-value", secret_encryption="9"))
 
     def test_values_are_compared_by_meaning(self, device):
         address = {"ipv6": {"addresses": [{"prefix": "2001:DB8:0:0::1/64"}]}}

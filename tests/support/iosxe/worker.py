@@ -4,7 +4,7 @@ import asyncio
 import contextlib
 import json
 from collections.abc import Callable
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
@@ -106,16 +106,20 @@ class ConfigRig:
     Attributes:
         points: every request of the worker to the switch, and every write to the cluster, as `before X` and `after X`.
         on_point: is called with each point; it may call `kill`.
+        delays: how long the switch takes for the next request of a name.
         written: the body of every write to the cluster.
     """
 
-    def __init__(self, directory: Path, capabilities):
+    def __init__(self, directory: Path, capabilities, release="17.18", platform=""):
         self.directory = directory
         self.clock = LoopClock()
         self.api = ApiServer(now=self.clock.wall, lag=0)
         install(self.api, _build_crds())
         self.admin: Any = direct_client(self.api, component="admin", clock=self.clock)
-        self.switch = SimulatedSwitch(DEVICE, serial="FOC-1", capabilities=capabilities, clock=self.clock)
+        self.switch = SimulatedSwitch(
+            DEVICE, serial="FOC-1", capabilities=capabilities, clock=self.clock, release=release, platform=platform
+        )
+        self.delays: dict[str, float] = {}
         self.points: list[str] = []
         self.written: list[bytes] = []
         self.logs: list[Any] = []
@@ -189,9 +193,16 @@ class ConfigRig:
         try:
             session = NetconfSession(connection, connection, NetconfLimits())
             session.capabilities = connection.greet()
+            session.call = partial(self._call_late, session.call)
             yield session
         finally:
             self.switch.end_session(connection.id)
+
+    async def _call_late(self, call, operation, **options):
+        if delay_s := self.delays.pop(etree.QName(operation).localname, 0):
+            assert delay_s < options["timeout_s"]
+            await self.clock.sleep(delay_s)
+        return await call(operation, **options)
 
     def _reach_cluster(self, call, side):
         if self.is_killed:
@@ -300,11 +311,11 @@ def find_condition(status, kind="Ready"):
     return SimpleNamespace(**result[0]) if result else SimpleNamespace(status=None, reason=None)
 
 
-def run_with_worker(directory, scenario, *, capabilities=CONFIRMED_COMMIT, read_only=False):
+def run_with_worker(directory, scenario, *, capabilities=CONFIRMED_COMMIT, read_only=False, **switch):
     """Run `scenario(rig)` with a running worker and return its result. A bug in any reconcile fails the test."""
 
     async def run():
-        rig = ConfigRig(directory, capabilities)
+        rig = ConfigRig(directory, capabilities, **switch)
         with structlog.testing.capture_logs() as rig.logs:
             async with rig.admin:
                 await rig.create_device()

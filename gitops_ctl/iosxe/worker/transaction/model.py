@@ -1,9 +1,10 @@
 """Inputs, write-ahead record and outcome of a configuration transaction."""
 
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum
+from typing import Protocol
 
 import msgspec
 from lxml import etree
@@ -155,15 +156,43 @@ AppliedCheck = Callable[[etree._Element | None], bool]
 
 
 @dataclass(frozen=True, slots=True)
+class Review:
+    """The verdict on a read after a write. With neither field set, the change may stay.
+
+    Attributes:
+        resend: what the device has dropped, to be sent once more.
+        failure: why the change must be rolled back.
+    """
+
+    resend: etree._Element | None = field(default=None, repr=False)
+    failure: str = ""
+
+
+class ChangeSteps(Protocol):
+    """Guides a change past what a device does besides storing it. The methods are called in a thread."""
+
+    def take_stage(self) -> etree._Element | None:
+        """Return the next edit that had to wait for the last one; None if all are sent."""
+
+    def postpone(self, commands: Sequence[str]) -> etree._Element | None:
+        """Return the last edit without the commands that the device refused; None if another order cannot help."""
+
+    def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
+        """Judge the whole configuration after the change. `is_locked`: nobody else could have changed it."""
+
+
+@dataclass(frozen=True, slots=True)
 class PreparedChange:
     """The change to write. With neither an edit nor CLI blocks, the transaction only saves."""
 
     edit: etree._Element | None = field(repr=False)
     is_applied: AppliedCheck
-    reverse_edit: etree._Element | None = field(default=None, repr=False)
-    """Needed only in the modes without a rollback timer."""
+    build_reverse: Callable[[etree._Element | None, etree._Element | None], etree._Element | None] | None = None
+    """Returns the edit from the second configuration back to the first, if they differ. It is called in a thread."""
     cli: tuple[CliBlock, ...] = ()
     """Sent in order after the edit is confirmed and before the save."""
+    steps: ChangeSteps | None = None
+    """Without it, the change is one edit that must come back as it was sent."""
 
 
 Prepare = Callable[[RunningConfig], Awaitable[PreparedChange | None]]
@@ -180,6 +209,8 @@ class TransactionOptions:
     write_startup: bool = True
     allow_without_timer: bool = False
     """Opt-in to write an edit in the modes without a rollback timer."""
+    force_sync: bool = False
+    """Make the device synchronize after the write, to see a form that it would otherwise show only much later."""
 
 
 @dataclass(frozen=True, slots=True)

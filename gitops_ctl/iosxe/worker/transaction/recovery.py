@@ -122,7 +122,7 @@ async def _may_confirm(state: TransactionState, editor: NetconfEditor, running: 
         state.attempt.mode is TransactionMode.CONFIRMED_COMMIT
         and not state.is_old(running)
         and await state.is_new(running)
-        and not await list_uncommitted(state, editor)
+        and not await list_uncommitted(state, editor, await state.read_all(editor))
         and state.compute_overdue_s() < -state.options.margin_s
     )
 
@@ -154,7 +154,8 @@ async def _settle_without_timer(state: TransactionState, running: Snapshot) -> T
         return report_restored(state)
     if await state.is_new(running):
         return running
-    if state.attempt.step is TransactionStep.COMMITTING and state.is_applied is None:
+    if state.attempt.step is TransactionStep.COMMITTING:
+        # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.
         return _report_unverifiable(state)
     return await _report_not_restored(state, running)
 

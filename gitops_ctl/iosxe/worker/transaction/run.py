@@ -1,4 +1,4 @@
-"""One configuration transaction on one device: one edit and one commit, whatever the size of the change.
+"""One configuration transaction on one device: lock, write, prove, confirm and save.
 
 Trouble with the device is returned as an `TransactionOutcome`. Errors of the caller's callbacks propagate, and leave the device
 as a killed process would. See docs/explanation/device-transactions.md.
@@ -6,6 +6,7 @@ as a killed process would. See docs/explanation/device-transactions.md.
 
 import asyncio
 from contextlib import AsyncExitStack, suppress
+from functools import partial
 from typing import Final
 
 from lxml import etree
@@ -15,11 +16,13 @@ from gitops_ctl.device.netconf.client import NetconfClient, NetconfRefused, SshE
 from gitops_ctl.device.netconf.editor import NetconfEditor
 from gitops_ctl.iosxe.mapping.profile import find_platform
 from gitops_ctl.iosxe.worker.transaction.context import TransactionContext, select_mode
+from gitops_ctl.iosxe.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
 from gitops_ctl.iosxe.worker.transaction.model import (
     AppliedCheck,
     Attempt,
     Prepare,
     PreparedChange,
+    Review,
     RunningConfig,
     TransactionMode,
     TransactionOutcome,
@@ -28,19 +31,16 @@ from gitops_ctl.iosxe.worker.transaction.model import (
     TransactionStep,
 )
 from gitops_ctl.iosxe.worker.transaction.recovery import recover_attempt
-from gitops_ctl.iosxe.worker.transaction.state import CallbackError, Snapshot, TransactionState, await_callback
-from gitops_ctl.iosxe.worker.transaction.steps import (
-    cancel_commit,
-    confirm_commit,
-    discard_own_changes,
-    find_lock_holder,
-    is_lock_conflict,
-    list_uncommitted,
-    report_restored,
-    save_and_report,
+from gitops_ctl.iosxe.worker.transaction.sender import ChangeFailed, EditSender
+from gitops_ctl.iosxe.worker.transaction.state import (
+    CallbackError,
+    Snapshot,
+    TransactionState,
+    await_callback,
+    run_callback,
 )
+from gitops_ctl.iosxe.worker.transaction.steps import await_sync, confirm_commit, report_restored, save_and_report
 
-_MAX_PATHS: Final = 10
 _MISSING_TIMER: Final = {
     TransactionMode.CANDIDATE_WITHOUT_TIMER: (
         TransactionReason.NO_CONFIRMED_COMMIT,
@@ -84,9 +84,8 @@ async def recover_transaction(
 
 async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
     try:
-        async with AsyncExitStack() as sessions:
-            editor = await sessions.enter_async_context(state.connect())
-            outcome = await _Transaction(state, editor, sessions).run(prepare)
+        async with state.connect() as editor, AsyncExitStack() as probes:
+            outcome = await _Transaction(state, editor, probes).run(prepare)
         if outcome is not None:
             return outcome
     except GitopsError as error:
@@ -101,54 +100,23 @@ async def _run(state: TransactionState, prepare: Prepare) -> TransactionOutcome:
 class _Transaction:
     """The steps in the first session. A step that returns no outcome leaves the rest to a new session."""
 
-    def __init__(self, state: TransactionState, editor: NetconfEditor, sessions: AsyncExitStack) -> None:
+    def __init__(self, state: TransactionState, editor: NetconfEditor, probes: AsyncExitStack) -> None:
         self._state = state
         self._editor = editor
-        self._sessions = sessions
+        self._probes = probes
+        self._probe: NetconfEditor | None = None
         self._mode = state.mode = select_mode(editor.session.capabilities)
 
     async def run(self, prepare: Prepare) -> TransactionOutcome | None:
-        outcome = await self._lock() or await self._prepare_and_write(prepare)
+        try:
+            await lock_device(self._state, self._editor)
+            outcome = await self._prepare_and_write(prepare)
+        except DeviceBusy as busy:
+            outcome = self._block(busy.reason, str(busy))
         # Closing the session releases the locks too, so a failure here does not change the outcome.
         with suppress(GitopsError):
             await self._editor.unlock()
         return outcome
-
-    async def _lock(self) -> TransactionOutcome | None:
-        # An account may lack permission for this query; the device then rejects the lock or the write while it syncs.
-        with suppress(NetconfRefused):
-            if await self._editor.is_syncing():
-                return self._block(
-                    TransactionReason.SYNCING, "the device is copying command-line changes into its datastore"
-                )
-        try:
-            await self._editor.lock("running")
-        except NetconfRefused as refusal:
-            if holder := find_lock_holder(refusal):
-                return self._block(
-                    TransactionReason.LOCK_HELD, f"session {holder} has locked running: {refusal.message}"
-                )
-            # Some releases never grant this lock. If one is really held, the device refuses the write.
-            self._state.running_locked = False
-        if not self._mode.has_candidate:
-            return None
-        try:
-            await self._editor.lock("candidate")
-        except NetconfRefused as refusal:
-            if holder := find_lock_holder(refusal):
-                return self._block(
-                    TransactionReason.LOCK_HELD, f"session {holder} has locked the candidate: {refusal.message}"
-                )
-            message = f"the device refused the lock on the candidate: {refusal.message}"
-            return await self._check_candidate() or self._block(TransactionReason.LOCK_HELD, message)
-        return None
-
-    async def _check_candidate(self) -> TransactionOutcome | None:
-        """A commit takes the whole candidate, so it would publish what someone else left there."""
-        if paths := await list_uncommitted(self._state, self._editor):
-            message = f"the candidate has uncommitted changes of someone else at {', '.join(paths[:_MAX_PATHS])}"
-            return self._block(TransactionReason.CANDIDATE_DIRTY, f"{message}; commit or discard them on the device")
-        return None
 
     def _check_mode(self) -> TransactionOutcome | None:
         if self._mode is TransactionMode.READ_ONLY:
@@ -168,7 +136,7 @@ class _Transaction:
             return state.build_outcome(
                 TransactionResult.UNCHANGED, TransactionReason.NO_CHANGE, "nothing to write", running=before.native
             )
-        state.is_applied = change.is_applied
+        state.is_applied, state.before_native = change.is_applied, before.native
         state.begin(
             Attempt(
                 mode=self._mode,
@@ -183,121 +151,129 @@ class _Transaction:
         )
         if change.edit is None:
             state.update(after_digest=before.digest)
-            return await self._finish(change, before, None)
-        stopped = self._check_mode()
-        if stopped is None and self._mode.has_candidate:
-            stopped = await self._check_candidate() or await self._edit_candidate(change.edit)
-        return stopped or await self._commit(change, change.edit)
-
-    async def _edit_candidate(self, edit: etree._Element) -> TransactionOutcome | None:
-        # No separate <validate>: a commit validates, and netconfd silently drops a candidate that it has validated.
-        state = self._state
-        await state.record(TransactionStep.EDITING)
+            await self._unlock(change)
+            return await self._finish(change, before)
+        if (stopped := self._check_mode()) is not None:
+            return stopped
+        everything = await state.read_all(self._editor)
+        if self._mode.has_candidate:
+            await require_clean_candidate(state, self._editor, everything)
+        sender = EditSender(state, self._editor, change, everything)
         try:
-            await self._editor.edit("candidate", edit)
-        except NetconfRefused as refusal:
-            reason, message = self._explain_refusal(refusal, TransactionReason.EDIT_REFUSED)
-        else:
-            candidate = await state.read(self._editor, "candidate")
-            if await state.check_applied(candidate):
-                state.update(after_digest=candidate.digest)
-                return None
-            reason, message = (
-                TransactionReason.VERIFICATION_FAILED,
-                "the device accepted the edit, but its candidate lacks it",
-            )
-        await self._editor.discard_changes()
-        result = TransactionResult.BLOCKED if reason is TransactionReason.LOCK_HELD else TransactionResult.REJECTED
-        return state.build_outcome(result, reason, f"{message}; running is unchanged")
+            return await self._write(sender, change, change.edit)
+        except ChangeFailed as failure:
+            return await self._roll_back(sender, failure)
 
-    async def _commit(self, change: PreparedChange, edit: etree._Element) -> TransactionOutcome | None:
+    async def _write(
+        self, sender: EditSender, change: PreparedChange, edit: etree._Element
+    ) -> TransactionOutcome | None:
+        """Write and confirm the change. What the device drops when it then synchronizes is written before the save."""
         state = self._state
-        await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
-        try:
-            if self._mode.has_rollback_timer:
-                timeout_s = state.options.confirm_timeout_s
-                await self._editor.commit_confirmed(timeout_s, persist_id=state.attempt.persist_id)
-            elif self._mode.has_candidate:
-                await self._editor.commit()
-            else:
-                await self._editor.edit("running", edit)
-        except NetconfRefused as refusal:
-            reason = TransactionReason.COMMIT_REFUSED if self._mode.has_candidate else TransactionReason.EDIT_REFUSED
-            return await self._roll_back(change, *self._explain_refusal(refusal, reason))
-        return await self._verify(change)
+        while (confirmed := await self._write_protected(sender, change, edit)) is not None:
+            await self._unlock(change)
+            if state.options.force_sync:
+                with suppress(NetconfRefused):
+                    await self._editor.start_sync()
+            await await_sync(state, self._editor)
+            running = await state.read(self._editor)
+            is_same = running.digest == confirmed.digest
+            resend = None if is_same else (await self._review(sender, change, running, is_locked=False)).resend
+            if resend is None:
+                state.update(after_digest=running.digest)
+                return await self._finish(change, running)
+            try:
+                await sender.lock_again()
+            except DeviceBusy as busy:
+                message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
+                return self._block(busy.reason, message)
+            edit = resend
+        return None
 
-    async def _verify(self, change: PreparedChange) -> TransactionOutcome | None:
-        """Read the change back through a new connection and login, then confirm it in the first session."""
+    async def _write_protected(
+        self, sender: EditSender, change: PreparedChange, edit: etree._Element
+    ) -> Snapshot | None:
+        """Write until running has the change and a new login works, then confirm. Returns None if the confirm failed."""
         state, options = self._state, self._state.options
-        # The device started its timer between the request and the reply: confirm by the first, wait for the second.
-        confirm_by_s = state.context.clock.boot_s() - state.compute_overdue_s() - options.margin_s
-        latest_deadline = state.compute_deadline()
-        try:
-            async with asyncio.timeout(max(confirm_by_s - state.context.clock.boot_s(), options.margin_s)):
-                probe = await self._sessions.enter_async_context(state.connect())
-                running = await state.read(probe)
-        except (GitopsError, TimeoutError) as error:
-            why = error.message if isinstance(error, GitopsError) else "timed out"
-            return await self._roll_back(
-                change, TransactionReason.MANAGEMENT_LOST, f"a new session failed after the change: {why}"
-            )
-        if running.digest != state.attempt.after_digest and not await state.check_applied(running):
-            detail = "the device accepted the change, but running lacks it"
-            return await self._roll_back(change, TransactionReason.VERIFICATION_FAILED, detail)
+        resend: etree._Element | None = edit
+        while resend is not None:
+            await sender.send(resend)
+            # The device started its timer between the request and the reply: confirm by the first, wait for the second.
+            confirm_by_s = state.context.clock.boot_s() - state.compute_overdue_s() - options.margin_s
+            latest_deadline = state.compute_deadline()
+            running = await self._read_through_new_login(confirm_by_s)
+            review = Review()
+            if not sender.is_verified or running.digest != state.attempt.after_digest:
+                review = await self._review(sender, change, running, is_locked=state.running_locked)
+            if review.failure:
+                raise ChangeFailed(TransactionReason.VERIFICATION_FAILED, review.failure)
+            resend = review.resend
         state.update(after_digest=running.digest)
         if not self._mode.has_rollback_timer:
-            return await self._finish(change, running, probe)
+            return running
         if state.context.clock.boot_s() > confirm_by_s:
             detail = f"the change was not verified within the confirm timeout of {options.confirm_timeout_s} s"
-            return await self._roll_back(change, TransactionReason.NOT_CONFIRMED, detail)
+            raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
         await state.record(TransactionStep.CONFIRMING, deadline=latest_deadline)
         confirmed = await confirm_commit(state, self._editor)
-        return None if confirmed is None else await self._finish(change, confirmed, probe)
+        sender.note_confirmed()
+        return confirmed
 
-    async def _roll_back(
-        self, change: PreparedChange, cause: TransactionReason, detail: str
-    ) -> TransactionOutcome | None:
-        state, editor = self._state, self._editor
+    async def _read_through_new_login(self, until_s: float) -> Snapshot:
+        state = self._state
+        try:
+            async with asyncio.timeout(max(until_s - state.context.clock.boot_s(), state.options.margin_s)):
+                return await state.read(await self._log_in())
+        except (GitopsError, TimeoutError) as error:
+            why = error.message if isinstance(error, GitopsError) else "timed out"
+            raise ChangeFailed(
+                TransactionReason.MANAGEMENT_LOST, f"a new session failed after the change: {why}"
+            ) from None
+
+    async def _log_in(self) -> NetconfEditor:
+        """Open a second session in place of the last one, because a device has few."""
+        await self._probes.aclose()
+        self._probe = await self._probes.enter_async_context(self._state.connect())
+        return self._probe
+
+    async def _review(
+        self, sender: EditSender, change: PreparedChange, running: Snapshot, *, is_locked: bool
+    ) -> Review:
+        if change.steps is None:
+            is_applied = await self._state.check_applied(running)
+            return Review(failure="" if is_applied else "the device accepted the change, but running lacks it")
+        everything = await self._state.read_all(self._editor)
+        return await run_callback(partial(change.steps.review, sender.before, everything, is_locked=is_locked))
+
+    async def _roll_back(self, sender: EditSender, failure: ChangeFailed) -> TransactionOutcome | None:
+        state = self._state
+        if not sender.is_touched:
+            with suppress(NetconfRefused):  # the unlock discards too
+                await self._editor.discard_changes()
+            is_busy = failure.cause in (TransactionReason.LOCK_HELD, TransactionReason.SYNCING)
+            result = TransactionResult.BLOCKED if is_busy else TransactionResult.REJECTED
+            return state.build_outcome(result, failure.cause, f"{failure}; running is unchanged")
         # The change may have cut off the store too, and without a timer this session is the only way to undo it.
         with suppress(CallbackError):
             await state.record(
-                TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
+                TransactionStep.ROLLING_BACK,
+                cause=failure.cause,
+                detail=str(failure),
+                deadline=state.compute_deadline(),
             )
-        if self._mode.has_candidate:
-            # A refused commit leaves the edit in the candidate, where it would block every later commit.
-            await editor.discard_changes()
-        if self._mode.has_rollback_timer:
-            # Also after a refusal: some servers start the timer although the commit failed.
-            await cancel_commit(state, editor)
-        elif change.reverse_edit is not None and not state.is_old(await state.read(editor)):
-            await editor.edit("candidate" if self._mode.has_candidate else "running", change.reverse_edit)
-            if self._mode.has_candidate:
-                await editor.commit()
-        running = await state.read(editor)
-        if not state.is_old(running):
-            return None
-        if self._mode.has_rollback_timer:
-            await discard_own_changes(state, editor, running)
-        return report_restored(state)
+        return report_restored(state) if state.is_old(await sender.undo()) else None
 
-    async def _finish(
-        self, change: PreparedChange, running: Snapshot, probe: NetconfEditor | None
-    ) -> TransactionOutcome:
-        """Unlock, send the CLI blocks, and save."""
-        state = self._state
-        if change.cli:
-            await self._editor.unlock()
-            await self._send_cli(change)
-        else:
-            if state.options.write_startup:
-                # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
-                await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
-            with suppress(GitopsError):
-                await self._editor.unlock()
-        if probe is None or change.cli:
-            # Commands that cut the device off must not be saved: a reload then brings it back.
-            probe = await self._sessions.enter_async_context(state.connect())
-        return await save_and_report(state, probe, running)
+    async def _unlock(self, change: PreparedChange) -> None:
+        if self._state.options.write_startup and not change.cli:
+            # From this record on, a recovery knows that the change is confirmed and need not wait for the timer.
+            await self._state.record(TransactionStep.SAVING, deadline=self._state.compute_deadline())
+        await self._editor.unlock()
+
+    async def _finish(self, change: PreparedChange, running: Snapshot) -> TransactionOutcome:
+        """Send the CLI blocks, and save."""
+        await self._send_cli(change)
+        # Commands that cut the device off must not be saved: a reload then brings it back.
+        probe = self._probe if self._probe and not change.cli else await self._log_in()
+        return await save_and_report(self._state, probe, running)
 
     async def _send_cli(self, change: PreparedChange) -> None:
         state = self._state
@@ -311,12 +287,6 @@ class _Transaction:
                 )
                 return
             state.update(cli_current="", cli_sent=(*state.attempt.cli_sent, block.id))
-
-    def _explain_refusal(self, refusal: NetconfRefused, reason: TransactionReason) -> tuple[TransactionReason, str]:
-        if is_lock_conflict(refusal):
-            return TransactionReason.LOCK_HELD, f"the datastore is in use: {refusal.message}"
-        self._state.error_paths = tuple(error.path for error in refusal.errors if error.path)
-        return reason, f"the device refused the change: {refusal.message}"
 
     def _block(self, reason: TransactionReason, message: str) -> TransactionOutcome:
         return self._state.build_outcome(TransactionResult.BLOCKED, reason, message)

@@ -1,7 +1,7 @@
 """State of one transaction, shared by its first run and its recovery."""
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable
+from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
@@ -12,7 +12,8 @@ import structlog
 from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
-from gitops_ctl.device.netconf.editor import Datastore, NetconfEditor
+from gitops_ctl.device.netconf.client import NetconfRefused
+from gitops_ctl.device.netconf.editor import Datastore, NetconfEditor, is_sync_refusal
 from gitops_ctl.iosxe.worker.transaction.compare import compute_digest
 from gitops_ctl.iosxe.worker.transaction.context import TransactionContext
 from gitops_ctl.iosxe.worker.transaction.model import (
@@ -30,6 +31,8 @@ log = structlog.get_logger(__name__)
 T = TypeVar("T")
 
 RETRY_S: Final = 10.0
+SYNC_POLL_S: Final = 2.0
+SYNC_POLLS: Final = 40
 _CALLBACK_TIMEOUT_S: Final = 120.0
 _MAX_DETAIL: Final = 1000
 
@@ -49,6 +52,11 @@ async def await_callback(call: Awaitable[T]) -> T:
             return await call
     except Exception as error:
         raise CallbackError(error) from error
+
+
+async def run_callback(call: Callable[[], T]) -> T:
+    """Run a callback of the caller in a thread."""
+    return await await_callback(asyncio.to_thread(call))
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,6 +79,8 @@ class TransactionState:
         self.mode: TransactionMode | None = attempt.mode if attempt else None
         self.running_locked = attempt.running_locked if attempt else True
         self.error_paths: tuple[str, ...] = ()
+        self.before_native: etree._Element | None = None
+        """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
         self.filter_digest = compute_digest(context.filter, context.digest_key)
         self.is_recorded = attempt is not None
         self._attempt = attempt
@@ -124,8 +134,23 @@ class TransactionState:
                 raise
 
     async def read(self, editor: NetconfEditor, source: Datastore = "running") -> Snapshot:
-        native = await editor.read(source, self.context.filter)
+        native = await self.wait_out_sync(lambda: editor.read(source, self.context.filter))
         return Snapshot(native, await asyncio.to_thread(compute_digest, native, self.context.digest_key))
+
+    async def read_all(self, editor: NetconfEditor, source: Datastore = "running") -> etree._Element | None:
+        """Read `native` without the filter."""
+        return await self.wait_out_sync(lambda: editor.read(source, etree.Element(self.context.filter.tag)))
+
+    async def wait_out_sync(self, send: Callable[[], Awaitable[T]]) -> T:
+        """Repeat a request for as long as the device refuses it because of a sync, up to a limit."""
+        for _ in range(SYNC_POLLS):
+            try:
+                return await send()
+            except NetconfRefused as refusal:
+                if not is_sync_refusal(refusal):
+                    raise
+            await self.context.clock.sleep(SYNC_POLL_S)
+        return await send()
 
     def is_old(self, snapshot: Snapshot) -> bool:
         return self.is_comparable and snapshot.digest == self.attempt.before_digest

@@ -7,7 +7,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.device.netconf.client import NetconfRefused
-from gitops_ctl.device.netconf.editor import NetconfEditor
+from gitops_ctl.device.netconf.editor import NetconfEditor, SyncState, is_sync_refusal
 from gitops_ctl.iosxe.worker.transaction.compare import list_differences
 from gitops_ctl.iosxe.worker.transaction.model import (
     TransactionOutcome,
@@ -15,12 +15,13 @@ from gitops_ctl.iosxe.worker.transaction.model import (
     TransactionResult,
     TransactionStep,
 )
-from gitops_ctl.iosxe.worker.transaction.state import Snapshot, TransactionState
+from gitops_ctl.iosxe.worker.transaction.state import SYNC_POLL_S, SYNC_POLLS, Snapshot, TransactionState
 
 _RESULT_BY_CAUSE: Final = {
     TransactionReason.EDIT_REFUSED: TransactionResult.REJECTED,
     TransactionReason.COMMIT_REFUSED: TransactionResult.REJECTED,
     TransactionReason.LOCK_HELD: TransactionResult.BLOCKED,
+    TransactionReason.SYNCING: TransactionResult.BLOCKED,
     TransactionReason.INTERRUPTED: TransactionResult.BLOCKED,
 }
 
@@ -30,16 +31,26 @@ def find_lock_holder(refusal: NetconfRefused) -> int:
     return next((error.session_id for error in refusal.errors if error.session_id), 0)
 
 
-def is_lock_conflict(refusal: NetconfRefused) -> bool:
-    """Return True if a request was refused because of someone else's lock, not for its content."""
-    return all(error.tag in ("in-use", "lock-denied") for error in refusal.errors)
+def find_busy_reason(refusal: NetconfRefused) -> TransactionReason | None:
+    """Return why a request is worth another try, or None if it was refused for its content."""
+    if is_sync_refusal(refusal):
+        return TransactionReason.SYNCING
+    is_busy = all(error.tag in ("in-use", "lock-denied") for error in refusal.errors)
+    return TransactionReason.LOCK_HELD if is_busy else None
 
 
-async def list_uncommitted(state: TransactionState, editor: NetconfEditor) -> list[str]:
-    """Return the paths at which the candidate differs from running, also outside the filter."""
-    everything = etree.Element(state.context.filter.tag)
-    running, candidate = await editor.read("running", everything), await editor.read("candidate", everything)
-    return await asyncio.to_thread(list_differences, running, candidate)
+async def list_uncommitted(state: TransactionState, editor: NetconfEditor, running: etree._Element | None) -> list[str]:
+    """Return the paths at which the candidate differs from the whole running configuration."""
+    return await asyncio.to_thread(list_differences, running, await state.read_all(editor, "candidate"))
+
+
+async def await_sync(state: TransactionState, editor: NetconfEditor) -> None:
+    """Wait, up to a limit, until the datastore shows what the device made of a write. A lock would hold that back."""
+    with suppress(NetconfRefused):
+        for _ in range(SYNC_POLLS):
+            if await editor.read_sync_state() is not SyncState.BUSY:
+                return
+            await state.context.clock.sleep(SYNC_POLL_S)
 
 
 async def cancel_commit(state: TransactionState, editor: NetconfEditor) -> None:
@@ -49,7 +60,7 @@ async def cancel_commit(state: TransactionState, editor: NetconfEditor) -> None:
         await editor.unlock()
     if state.attempt.persist_id:
         with suppress(NetconfRefused):
-            await editor.cancel_commit(persist_id=state.attempt.persist_id)
+            await state.wait_out_sync(lambda: editor.cancel_commit(persist_id=state.attempt.persist_id))
 
 
 async def discard_own_changes(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> None:
@@ -75,9 +86,10 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
 async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> Snapshot | None:
     """Send the recorded confirm and read back. Returns None if the change has to be rolled back."""
     try:
-        await editor.commit(persist_id=state.attempt.persist_id)
+        await state.wait_out_sync(lambda: editor.commit(persist_id=state.attempt.persist_id))
     except NetconfRefused as refusal:
-        cause, detail = TransactionReason.NOT_CONFIRMED, f"the device refused the confirm: {refusal.message}"
+        cause = TransactionReason.SYNCING if is_sync_refusal(refusal) else TransactionReason.NOT_CONFIRMED
+        detail = f"the device refused the confirm: {refusal.message}"
     else:
         running = await state.read(editor)
         if await state.is_new(running):
@@ -98,7 +110,7 @@ async def save_and_report(state: TransactionState, editor: NetconfEditor, runnin
     if state.attempt.step is not TransactionStep.SAVING:
         await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
     try:
-        await editor.save_config()
+        await state.wait_out_sync(editor.save_config)
     except NetconfRefused as refusal:
         message += f"; it is not saved and would be lost in a reload: {refusal.message}"
         reason = state.attempt.cause or TransactionReason.SAVE_FAILED

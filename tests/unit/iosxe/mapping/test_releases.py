@@ -161,7 +161,7 @@ def test_an_unknown_release_is_named_in_status_and_an_unchanged_device_costs_one
         await rig.request()
         assert rig.switch.requests.count("get-config") == 1
 
-    run_with_worker(tmp_path, scenario)
+    run_with_worker(tmp_path, scenario, platform="C9000")
 
 
 def upgrade_trunk(rig, kind, *, keeps_old_form):

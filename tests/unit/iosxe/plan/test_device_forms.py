@@ -3,13 +3,15 @@
 import pytest
 from lxml import etree
 
-from gitops_ctl.iosxe.mapping.edit import build_edit, build_reverse_edit
+from gitops_ctl.iosxe.mapping.edit import build_edit
 from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
 from gitops_ctl.iosxe.mapping.importer import import_configuration
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership
+from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from tests.support.iosxe.device import CISCO, native
 
 SNMP = f'xmlns="{CISCO}snmp"'
@@ -160,7 +162,8 @@ def test_priorities_are_sent_as_ranges_and_no_entry_without_a_setting_is_left_or
 
 def test_the_reverse_of_a_priority_does_not_turn_the_protocol_off():
     plan = plan_for(stp({"5": 0}), stp_xml({"5": ""}))
-    assert list_leaves(build_reverse_edit(plan)[0]) == ["vlan/id=5", "-vlan/priority"]
+    reverse = PlanSteps(plan, Profile()).prepare().build_reverse
+    assert list_leaves(reverse(native(stp_xml({"5": ""})), native(stp_xml({"5": 0})))[0]) == ["-vlan 5"]
     assert plan_for({"spanning_tree": {"vlans": [{"id": 5}]}}, "").changes == ()
 
 
@@ -186,7 +189,7 @@ def test_an_snmp_user_is_sent_once_changed_whole_and_removed():
         "sha",
         "second-value",
     ]
-    assert build_reverse_edit(second).find(".//{*}names") is None
+    assert PlanSteps(second, Profile()).prepare().build_reverse(None, None) is None
 
     removal = plan_for({}, "", second.ownership)
     assert list_leaves(build_edit(removal)) == ["-snmp-server/user/names"]

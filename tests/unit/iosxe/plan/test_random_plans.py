@@ -6,9 +6,9 @@ import re
 import pytest
 
 from gitops_ctl.iosxe.mapping.catalog import list_table_keys
-from gitops_ctl.iosxe.mapping.edit import build_reverse_edit
 from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans
 from tests.support.iosxe.plans import ManagedDevice
 from tests.unit.iosxe.plan.test_plans import Datastore
@@ -55,7 +55,11 @@ def read_nodes(device):
 
 def draw_sequences(key):
     # An MST instance has 4,093 VLANs by default, which is slow and shows nothing more.
-    cases = [case for case in generate_cases(key, lambda _: {}) if not case.problem and "mst_" not in case.name]
+    cases = [
+        case
+        for case in generate_cases(key, lambda _: {}, Profile("17.18"))
+        if not case.problem and "mst_" not in case.name
+    ]
     rng = random.Random(key)
     for start in rng.sample(range(len(cases)), min(3, len(cases))):
         rows = [case.build_configuration() for case in cases[max(0, start - 4) : start + 4]]
@@ -70,7 +74,7 @@ def check_successful_writes(configurations):
         plan = device.apply(configuration)
         reverted = ManagedDevice(Datastore())
         reverted.datastore.tree = device.datastore.tree
-        reverted.datastore.edit(build_reverse_edit(plan))
+        reverted.reverse(plan)
         assert reverted.snapshot() == before
         kept |= {path[:n] for path, node in list_nodes(plan.desired).items() if node.keep for n in range(len(path) + 1)}
     device.apply({})

@@ -97,7 +97,7 @@ async def test_a_fault_loses_the_reply_before_or_after_the_effect(make_device, k
     async with device.connect() as editor:
         await editor.commit()
         await editor.edit("candidate", vlans(vlan(30)))
-    async with NetconfClient(limits=NetconfLimits(commit_s=0.05 if kind == "silent" else 60)).session(
+    async with NetconfClient(limits=NetconfLimits(write_s=0.05 if kind == "silent" else 60)).session(
         device.endpoint
     ) as session:
         with pytest.raises(ReplyLost):

@@ -33,7 +33,7 @@ def shutdown(attribute=""):
 
 async def cut_management(device, **fields):
     change = PreparedChange(
-        shutdown(), lambda tree: tree.find(".//{*}shutdown") is not None, shutdown('nc:operation="remove"')
+        shutdown(), lambda tree: tree.find(".//{*}shutdown") is not None, lambda *_: shutdown('nc:operation="remove"')
     )
     return await device.apply(change, filter=native(), **fields)
 
@@ -145,7 +145,7 @@ async def test_a_device_without_a_timer_that_stays_cut_off_has_failed_and_is_set
 async def test_a_rollback_that_does_not_happen_is_a_failure(make_device):
     device = make_device(TransactionMode.WRITABLE_RUNNING)
     device.reset()
-    device.server.inject(Fault("ignore", on="edit-config", skip=1))
+    device.server.inject(Fault("ignore", on="edit-config", skip=1, times=-1))
     outcome = await device.apply(build_change(is_applied=lambda _tree: False))
     assert (outcome.result, outcome.reason, outcome.attempt) == (
         TransactionResult.FAILED,
