@@ -32,13 +32,13 @@ from tools.yang.releases import find_release_directories
 YANG = Path(os.environ.get("GITOPS_CTL_YANG_RELEASES", "GITOPS_CTL_YANG_RELEASES is not set"))
 NAC = Path(os.environ.get("GITOPS_CTL_NAC", "GITOPS_CTL_NAC is not set"))
 HOUR_S = 3600
-ROUTERS = {("17.9", "ISR"), ("17.18", "C8000V")}
-"""Each profile costs half a minute, so the other routers are left to the mark `soak`."""
+ROUTER = ("17.18", "C8000V")
+"""Each profile costs most of a minute, so the other routers are left to the mark `soak`."""
 PROFILES = [
     pytest.param(
         Profile(release, platform),
         id=f"{release}-{platform}",
-        marks=() if platform == "C9000" or (release, platform) in ROUTERS else pytest.mark.soak,
+        marks=() if platform == "C9000" or (release, platform) == ROUTER else pytest.mark.soak,
     )
     for release in RELEASES
     for platform in PLATFORMS

@@ -1,6 +1,6 @@
 """Rewrites a record of ownership when a device changes to a release that has a setting in another form."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple, TypeAlias
 
 import msgspec
@@ -33,20 +33,24 @@ _Texts: TypeAlias = dict[str, str]
 """What each template of a path stands for."""
 
 
-def move_ownership(ownership: Ownership, old: Profile, desired: ConfigNode) -> Ownership:
+def move_records(ownership: Ownership, old: Profile, desired: ConfigNode, *, key: str = "") -> Ownership:
     """Return the record with each node where the release for which `desired` was rendered has it.
 
     A device often still shows the old form. Were that still ours, the next plan would remove it, and with it the
     setting that both forms stand for. It becomes implicit, like anything else that a device adds.
+
+    Args:
+        key: the records stand for values that this table wrote, so they move only to a form with the same values.
     """
     moved = _copy(ownership)
     root = _Step("", moved, ConfigNode(load_facts(old)), desired, desired)
-    for key in list_table_keys():
-        _move_variants(load_table(key).variants, (root,))
+    for name in list_table_keys():
+        if key in ("", name):
+            _move_variants(load_table(name).variants, (root,), has_values=bool(key))
     return moved
 
 
-def _move_variants(variants: Iterable[Row | Group], base: _Trail) -> None:
+def _move_variants(variants: Sequence[Row | Group], base: _Trail, *, has_values: bool) -> None:
     for variant in variants:
         if variant.forms and choose_form(variant.forms, [step.old for step in base]) is not variant.path:
             continue
@@ -58,14 +62,23 @@ def _move_variants(variants: Iterable[Row | Group], base: _Trail) -> None:
             last = trail[-1]
             is_moved = path is not variant.path and not last.record.implicit
             for children in (*variant.children.values(), variant.also) if isinstance(variant, Group) else ():
-                _move_variants(children, (*trail[:-1], last._replace(new=node)) if is_moved else trail)
+                _move_variants(
+                    children, (*trail[:-1], last._replace(new=node)) if is_moved else trail, has_values=has_values
+                )
             if is_moved and last.desired and last.desired.exists:
                 # A key such as `trunk_allowed_vlans_legacy` goes on writing the old form, and the device adds the new.
                 parent = trail[0].record
                 for owned_id in ids:
                     parent = parent.children.setdefault(owned_id, Ownership(key=last.record.key, implicit=True))
             elif is_moved:
-                _move(trail, ids)
+                _move(trail, ids if not has_values or _has_same_values(variant, path, variants) else [])
+
+
+def _has_same_values(variant: Row | Group, path: PathTemplate, variants: Sequence[Row | Group]) -> bool:
+    other = next(other for other in variants if other.path is path and other.forms is variant.forms)
+    if isinstance(variant, Row) and isinstance(other, Row):
+        return (variant.value, variant.converter) == (other.value, other.converter)
+    return True
 
 
 def _find_start(path: PathTemplate, base: _Trail) -> _Trail:

@@ -25,11 +25,13 @@ from gitops_ctl.iosxe.plan.ownership import (
 from gitops_ctl.iosxe.plan.snmp_users import AssumedNode
 
 
-class _SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
+class SavedNode(msgspec.Struct, array_like=True, omit_defaults=True):
+    """The content of an original."""
+
     name: str
     keys: tuple[str, ...] = ()
     value: str = ""
-    children: tuple["_SavedNode", ...] = ()
+    children: tuple["SavedNode", ...] = ()
     atomic: bool = False
     secret: bool = False
     unmapped: dict[str, list[bytes]] | None = None
@@ -118,11 +120,11 @@ def _load(original: Original, observed: ConfigNode, present: Trail, mask: Secret
         if schema is None or schema.kind != "container":
             return None
         trail.append(ConfigNode(schema, step))
-    node = _build_node(msgspec.json.decode(text, type=_SavedNode), trail[-1])
+    node = _build_node(msgspec.json.decode(text, type=SavedNode), trail[-1])
     return None if node is None else (*trail[1:], node)
 
 
-def _build_node(saved: _SavedNode, parent: ConfigNode) -> ConfigNode | None:
+def _build_node(saved: SavedNode, parent: ConfigNode) -> ConfigNode | None:
     if (schema := parent.schema.children.get(saved.name)) is None or saved.name in parent.schema.missing:
         return None
     node = ConfigNode(schema, build_node_id(saved.name, schema, saved.keys), saved.keys, saved.value)
@@ -204,7 +206,7 @@ def _has_comparable(edit: EditNode) -> bool:
     return desired is None or desired.schema.kind != "leaf" or not (desired.secret or desired.write_only)
 
 
-def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> _SavedNode | None:
+def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
     """Return a node whole, or only with the children that the data declares."""
     if isinstance(node, AssumedNode) or any(map(is_unreadable, (node.value, *node.keys))):
         return None
@@ -216,14 +218,14 @@ def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) 
         for node_id, child in node.children.items()
         if is_whole or node_id in declared
     )
-    saved = _SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
+    saved = SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
     if node.node_id[0] not in (node.schema.name,) and ":" not in node.node_id[0]:
         saved.name = node.schema.name  # a form that shares its id with another one
     saved.unmapped = node.unmapped if is_atomic else None
     return saved
 
 
-def _holds_secret(saved: _SavedNode, mask: SecretMask) -> bool:
+def _holds_secret(saved: SavedNode, mask: SecretMask) -> bool:
     is_secret = saved.secret or bool(saved.unmapped) or not mask.values.isdisjoint((saved.value, *saved.keys))
     return is_secret or any(_holds_secret(child, mask) for child in saved.children)
 

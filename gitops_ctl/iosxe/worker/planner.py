@@ -15,7 +15,6 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.iosxe.mapping.edit import build_filter
 from gitops_ctl.iosxe.mapping.engine import render_configuration
-from gitops_ctl.iosxe.mapping.moved_nodes import move_ownership
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
@@ -23,6 +22,7 @@ from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, settle_ownership
 from gitops_ctl.iosxe.plan.management import ManagementPath, is_management_change, is_management_cli
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
+from gitops_ctl.iosxe.plan.release_change import move_ownership
 from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.iosxe.worker.store import ConfigStore

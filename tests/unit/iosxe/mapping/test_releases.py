@@ -202,3 +202,35 @@ def test_ownership_survives_an_upgrade(tmp_path, key, kind, keeps_old_form, is_c
         assert "10,20" not in rig.read_xml()
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_what_the_device_had_before_is_restored_in_the_form_of_its_new_release(tmp_path):
+    def build_logging(*names, size):
+        return f"<logging>{''.join(f'<{name}>' for name in names)}<size-value>{size}</size-value>" + "".join(
+            f"</{name}>" for name in (*reversed(names), "logging")
+        )
+
+    async def scenario(rig):
+        set_release(rig, "17.12")
+        allowed = f'<trunk xmlns="{SWITCH}"><allowed><vlan><vlans>30</vlans></vlan></allowed></trunk>'
+        port = f"<name>1/0/7</name><switchport-config><switchport>{allowed}</switchport></switchport-config>"
+        rig.switch.edit(f"<interface><GigabitEthernet>{port}</GigabitEthernet></interface>")
+        rig.switch.edit(build_logging("buffered", size=4096))
+        await rig.declare(build_trunk(trunk_allowed_vlans=IDS) | {"logging": {"buffered_size": 8192}})
+        await rig.wait_for_reason("InSync")
+
+        upgrade_trunk(rig, "ethernets", keeps_old_form=False)
+        rig.switch.edit('<logging nc:operation="remove"/>')
+        rig.switch.edit(build_logging("buffered-config", "common-config", "buffered", size=8192))
+        writes = rig.count_writes()
+        await rig.clock.sleep(900)
+        assert ((await rig.read_status())["deviceRelease"], rig.count_writes()) == ("17.15", writes)
+
+        await rig.declare({})
+        await rig.wait_for_reason("InSync")
+        native = rig.switch.read()
+        assert [leaf.text for leaf in native.iter("{*}vlans", "{*}size-value")] == ["30", "4096"]
+        assert native.findtext(".//{*}vlan-choices/{*}vlans") == "30"
+        assert native.findtext(".//{*}common-config/{*}buffered/{*}size-value") == "4096"
+
+    run_with_worker(tmp_path, scenario)
