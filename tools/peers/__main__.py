@@ -20,13 +20,14 @@ from gitops_ctl.local.processes import build_child_argv
 from gitops_ctl.local.programs.binaries import PROGRAMS, find_binaries
 from gitops_ctl.local.programs.builder import ProgramBuilder
 from gitops_ctl.local.programs.cache import get_programs_cache
-from gitops_ctl.local.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package
+from gitops_ctl.local.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package, is_supported_platform
 from gitops_ctl.local.programs.manifests import fetch_module_files
 from gitops_ctl.local.programs.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
 from gitops_ctl.local.progress import Progress, open_progress
 from tools.peers.beside import run_beside
 from tools.peers.descriptions import GITHUB, load_description
 from tools.peers.kueue_manager import KUEUE_MANAGER, KUEUE_WEBHOOKS
+from tools.peers.signing_tools import install_signing_tools
 from tools.peers.sops import SOPS
 
 # What the most tests wait for comes first; tests/support/runner/scheduling.py orders the tests in the same way.
@@ -35,6 +36,9 @@ _COMPILED = ((GITEA,), (KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLAN
 
 async def fetch_quick(progress: Progress) -> int:
     """Download the programs of the quick tests, and return their number."""
+    # First, because no test starts without them.
+    if is_supported_platform():
+        await install_signing_tools(progress=progress)
     await find_binaries(progress=progress)
     packages = (*HELM_PACKAGES.values(), KUSTOMIZE_PACKAGE, SOPS)
     for package in packages:

@@ -4,7 +4,6 @@ Unlike the Go programs, they need their libraries beside them and have their dir
 joined in one directory, as a conda client would install them.
 """
 
-import asyncio
 import hashlib
 import re
 import shutil
@@ -101,7 +100,7 @@ _PLACEHOLDER = re.compile(rb"(?=/home/conda/[^\0]*_env_placehold)[^\0]{255}")
 _STRING_WITH_PLACEHOLDER = re.compile(_PLACEHOLDER.pattern + rb"[^\0]*")
 
 
-def install_signing_tools(*, progress: Progress) -> Path:
+async def install_signing_tools(*, progress: Progress) -> Path:
     """Return the directory with the programs, downloading them unless they are cached.
 
     Raises:
@@ -111,7 +110,7 @@ def install_signing_tools(*, progress: Progress) -> Path:
     key = hashlib.sha256(repr((PACKAGES, get_programs_cache())).encode()).hexdigest()[:16]
     prefix = get_programs_cache() / f"signing-tools-{key}"
     if not prefix.is_dir():
-        sources = [asyncio.run(install_package(package, progress=progress)) for package in PACKAGES]
+        sources = [await install_package(package, progress=progress) for package in PACKAGES]
         with lock_path(prefix.parent):
             if not prefix.is_dir():
                 join_packages(sources, prefix)

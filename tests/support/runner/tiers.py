@@ -4,8 +4,10 @@ A test is slow if it is marked `slow`, if it needs a component that is compiled 
 `SLOW_DIRECTORIES` and not marked `quick`. Every other test is quick.
 """
 
+import asyncio
 import os
 import re
+import shutil
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -96,11 +98,14 @@ def pytest_prepare_path(config: pytest.Config) -> None:
     """Put the pinned signing tools on the PATH that the workers inherit, and hide what quick tests must not need."""
     if hasattr(config, "workerinput"):
         return
-    if is_supported_platform():
-        try:
-            _prepend_to_path(install_signing_tools(progress=stderr_progress()))
-        except GitopsError as error:
-            raise pytest.UsageError(f"{error.message}; {error.hint}") from error
+    if not is_supported_platform():
+        if not (shutil.which("gpg") and shutil.which("ssh-keygen")):
+            raise pytest.UsageError("the pinned programs are for x86-64 Linux; here, install GnuPG and OpenSSH")
+        return
+    try:
+        _prepend_to_path(asyncio.run(install_signing_tools(progress=stderr_progress())))
+    except GitopsError as error:
+        raise pytest.UsageError(f"{error.message}; {error.hint}") from error
     if config.getoption("tier") == QUICK:
         directory = tempfile.TemporaryDirectory(prefix="forbidden-")
         config.add_cleanup(directory.cleanup)
