@@ -91,6 +91,8 @@ class ConfigController(ManagedController):
 
     def _on_config_change(self, change: CacheChange[CachedConfig]) -> None:
         old, new = change.values
+        if old is not None and (new is None or new.marked.uid != old.marked.uid):
+            self._reconciler.note_deletion(old.state)
         if old != new:
             self._enqueue()
 

@@ -5,17 +5,19 @@ from collections.abc import Hashable, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.api.cisco.iosxe_config_status import Grant
+from gitops_ctl.api.cisco.iosxe_config_status import Grant, Halt
 from gitops_ctl.api.names import FIELD_MANAGER_CONFIG
 from gitops_ctl.core.errors import Conflict, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.iosxe.authorization import ConfigAuthorizer
 from gitops_ctl.iosxe.cached import CachedConfig
 from gitops_ctl.iosxe.dependencies import ConfigDependencies
 from gitops_ctl.iosxe.events import emit_grant_event
-from gitops_ctl.iosxe.model import SLOT_REASONS, DeviceState
+from gitops_ctl.iosxe.model import SLOT_REASONS, ConfigState, DeviceState
 from gitops_ctl.iosxe.plan.fleet import FleetState, holds_slot, list_reserved_devices, plan_grants
+from gitops_ctl.iosxe.plan.halts import build_deletion_halt
 from gitops_ctl.kube.resources import IOSXE_CONFIG
 from gitops_ctl.kube.runtime.cache import CacheEntry
 from gitops_ctl.kube.runtime.expectations import Expectations, ExpectedWrite
@@ -45,8 +47,14 @@ class GrantReconciler:
         self._authorized_at_s = 0.0
         self._has_denials = False
         self._writing_since_s: dict[NamespacedName, float] = {}
+        self._deleted: set[Halt] = set()
         self.reserved: frozenset[NamespacedName] = frozenset()
         """The devices whose slots the last plan relies on. It is set before the grants are written."""
+
+    def note_deletion(self, config: ConfigState) -> None:
+        """Keep the failure of a deleted object until the grants of its commit have it."""
+        if (halt := build_deletion_halt(config, to_rfc3339(self._deps.client.clock.wall()))) is not None:
+            self._deleted.add(halt)
 
     async def reconcile(self, key: NamespacedName) -> float | None:
         """Bring all grants up to date, and return the seconds until the next reconcile."""
@@ -80,6 +88,10 @@ class GrantReconciler:
         self.reserved = list_reserved_devices(fleet, grants)
         if not await self._write_grants(key, grants, entries, epoch):
             return _RETRY_S
+        unread = {
+            config.grant.commit for config in fleet.configs if config.grant and config.key not in fleet.declarations
+        }
+        self._deleted -= {halt for halt in fleet.deleted if halt.commit not in unread}
         return _BUSY_RESYNC_S if self._has_denials or any(map(holds_slot, fleet.configs)) else _RESYNC_S
 
     def _get_entry(self, key: Hashable) -> CacheEntry[object] | None:
@@ -95,6 +107,7 @@ class GrantReconciler:
             key: since.get(key, now_s) for key, config in configs.items() if config.state.is_writing
         }
         return FleetState(
+            deleted=tuple(self._deleted),  # before any await, so that it matches `entries`
             configs=[config.state for config in configs.values()],
             declarations=await self.authorizer.read_declarations(configs),
             devices=await self._read_devices(),

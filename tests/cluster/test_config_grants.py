@@ -204,6 +204,21 @@ async def test_a_halt_outlasts_its_cause_and_a_restart_until_a_consent_is_signed
         await until(lambda: rollouts._options.list_busy() == set())
 
 
+async def test_a_canary_that_is_deleted_during_its_write_halts_the_others(site):
+    a, b, _ = site.names
+    site.harness.commit(site.config_files(a, b))
+    async with site.running():
+        for name, reason in ((a, "Canary"), (b, "CanaryPending")):
+            await site.until_grant(name, reason="PlanPending")
+            await site.report(name, plan=a_plan())
+            await site.until_grant(name, reason=reason)
+        await site.admin.patch_merge(site.harness.sync_path(), {"spec": {"suspend": True}})
+        await site.harness.request(sync="site")
+        await site.report(a, attempt="opaque")
+        await site.admin.delete(site.path(a))
+        assert (await site.until_grant(b, state="Halted"))["halt"]["reason"] == "DeletedDuringWrite"
+
+
 async def test_only_git_gives_a_spec_a_secret_a_consent_or_an_opt_in_any_effect(site):
     a, b, _ = site.names
     inline = {"system": {"enable_secret": "(from secret)"}}

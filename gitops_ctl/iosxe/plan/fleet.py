@@ -37,6 +37,7 @@ START_TIMEOUT: Final = timedelta(minutes=10)
 
 _MESSAGE_LIMIT: Final = 1000
 _UNKNOWN_DEVICE: Final = DeviceState()
+_WAITS_FOR_UPGRADES: Final = frozenset({GrantReason.BUDGET_EXHAUSTED, GrantReason.UPGRADE_IN_PROGRESS})
 _CONSENT_COMMANDS: Final = {
     "MassRemoval": "mass-removal",
     "ManagementChange": "management-change",
@@ -51,6 +52,7 @@ class FleetState:
     Attributes:
         declarations: an object without an entry keeps its grant, because its source has not been read yet.
         overdue: objects whose write has been in progress for too long.
+        deleted: the halts of objects that were deleted since the grants were last written.
     """
 
     configs: Collection[ConfigState]
@@ -59,6 +61,7 @@ class FleetState:
     policy: FleetPolicy | None
     now: datetime
     overdue: Collection[NamespacedName] = ()
+    deleted: Collection[Halt] = ()
 
 
 class _Decision(NamedTuple):
@@ -100,10 +103,7 @@ def list_reserved_devices(fleet: FleetState, grants: Mapping[NamespacedName, Gra
             reasons = [grant.reason for grant in (stored, grants.get(config.key)) if grant is not None]
             if not SLOT_REASONS.isdisjoint(reasons):
                 reserved.add(config.device)
-            elif config.wants_slot or reasons[-1:] in (
-                [GrantReason.BUDGET_EXHAUSTED],
-                [GrantReason.UPGRADE_IN_PROGRESS],
-            ):
+            elif config.wants_slot or not _WAITS_FOR_UPGRADES.isdisjoint(reasons[-1:]):
                 is_waiting = True
     return frozenset(reserved | {key for key, device in fleet.devices.items() if is_waiting and device.is_upgrading})
 
@@ -140,7 +140,7 @@ class _Planner:
                 decisions[config.key] = decision
             elif not is_frozen:
                 queued.append(config)
-            if holds_slot(config) if is_frozen else config.is_writing or _has_slot(decision):
+            if config.is_writing or _has_slot(decision) or (is_frozen and holds_slot(config)):
                 self._occupy(config)
         for config in self._sort_queue(queued):
             decisions[config.key] = self._admit(config) if config.outcome is None else self._admit_again(config)
@@ -186,6 +186,7 @@ class _Planner:
         return commit or self._find_failed_commit(config)
 
     def _list_failures(self) -> Iterator[Halt]:
+        yield from self._fleet.deleted
         for config in self._configs:
             if config.outcome is not None and config.has_failed and (commit := self._find_outcome_commit(config)):
                 yield build_halt(config, config.outcome, commit)

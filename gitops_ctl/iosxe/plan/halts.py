@@ -25,6 +25,22 @@ def build_halt(config: ConfigState, failure: Outcome | ApplyRecord, commit: str)
     )
 
 
+def build_deletion_halt(config: ConfigState, at: str) -> Halt | None:
+    """Return the halt that a deleted object leaves behind, in case no grant has recorded it yet.
+
+    A change that was still being written counts as failed: it may be the reason why the device did not answer.
+    """
+    grant = config.grant
+    if grant is None or grant.commit is None or config.is_settled:
+        return None
+    if config.outcome is not None and config.has_failed:
+        return build_halt(config, config.outcome, grant.commit)
+    if not config.is_writing:
+        return _find_unrecorded(config)
+    unknown = Outcome(generation=grant.generation, result="Failed", reason="DeletedDuringWrite", at=at)
+    return build_halt(config, unknown, grant.commit)
+
+
 class Halts:
     """The newest failure of each commit that no success has followed."""
 

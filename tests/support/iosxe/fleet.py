@@ -10,6 +10,7 @@ from gitops_ctl.fleet import names
 from gitops_ctl.iosxe.cached import trim_config
 from gitops_ctl.iosxe.model import SLOT_REASONS, ConfigState, Declaration, DeviceState
 from gitops_ctl.iosxe.plan.fleet import FleetState, list_reserved_devices, plan_grants
+from gitops_ctl.iosxe.plan.halts import build_deletion_halt
 from tests.support.iosxe.configs import a_config
 from tests.support.managed_topology.objects import policy
 
@@ -48,7 +49,7 @@ class Fleet:
         self.policy = fleet_policy or a_policy()
         self.now = datetime(2026, 2, 1, tzinfo=UTC)
         self.configs, self.declarations, self.devices, self.overdue = {}, {}, {}, []
-        self.writes, self.reserved = 0, frozenset()
+        self.writes, self.reserved, self.deleted = 0, frozenset(), []
         for name in objects:
             self.add(name)
 
@@ -86,6 +87,8 @@ class Fleet:
             self.set(name, failed_commits=self.configs[name].failed_commits | {grant.commit})
 
     def delete(self, name):
+        if halt := build_deletion_halt(self.configs[name], to_rfc3339(self.now)):
+            self.deleted.append(halt)
         del self.configs[name], self.declarations[key(name)]
 
     def observe(self, name, *, generation=1, policy="revert", **status):
@@ -108,8 +111,10 @@ class Fleet:
             policy=self.policy,
             now=self.now,
             overdue=self.overdue,
+            deleted=self.deleted,
         )
         grants = plan_grants(state)
+        self.deleted = self.deleted if lost else []
         self.reserved = list_reserved_devices(state, grants)
         if any(changed.name in lost and self._is_granted(changed.name) for changed in grants):
             # The reconciler gives no slot away before every withdrawal is stored.

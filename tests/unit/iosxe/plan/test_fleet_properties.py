@@ -71,10 +71,10 @@ class World:
 
     def delete(self, name):
         config = self.fleet.configs[name]
-        # A failure that no grant has recorded yet is lost with its object.
-        if not config.is_writing and self.failed == self.halted:
-            self.reconcile()
-            self.fleet.delete(name)
+        if config.is_writing and not config.is_settled:
+            self.failed.setdefault(config.grant.commit, set()).add(name)
+        self.retries.discard(name)
+        self.fleet.delete(name)
 
     def list_upgrading(self):
         return {device.name for device, state in self.fleet.devices.items() if state.is_upgrading}

@@ -68,6 +68,18 @@ def test_the_halt_holds_if_the_failed_device_is_changed_during_its_rollback(chan
     assert settle(fleet)[-2:] == HALTED
 
 
+@pytest.mark.parametrize(
+    ("moment", "reasons"), [("granted", ["Canary", "CanaryPending"]), ("writing", HALTED), ("failed", HALTED)]
+)
+def test_a_canary_that_is_deleted_before_the_next_plan_halts_the_others_once_its_write_has_begun(moment, reasons):
+    fleet = start_canary()
+    fleet.set("a", is_writing=moment == "writing")
+    if moment == "failed":
+        fleet.finish("a", "Failed")
+    fleet.delete("a")
+    assert settle(fleet) == reasons
+
+
 @pytest.mark.parametrize("obstacle", ["unreachable", "unread", "edited outside Git"])
 def test_a_device_that_waits_for_something_else_keeps_the_halt(obstacle):
     fleet = start_canary("ab")
