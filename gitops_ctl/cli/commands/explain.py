@@ -23,7 +23,7 @@ from gitops_ctl.cli.connection import (
     validate_namespace,
 )
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
-from gitops_ctl.cli.iosxe.status import explain_config, format_config_explanation
+from gitops_ctl.cli.iosxe.status import explain_config, format_config_explanation, locate_unverified
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
 from gitops_ctl.cli.network.status import CONTROLLER_KINDS, explain_controller_object, format_controller_explanation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
@@ -135,7 +135,9 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
             hint="use a form such as ConfigMap/network/site-a, or a code such as GC1003",
         ) from error
     validate_namespace(object_id.namespace)
-    details = run_async(_fetch_details(ClusterTarget(kubeconfig, context, namespace), object_id=object_id))
+    details = run_async(
+        _fetch_details(ClusterTarget(kubeconfig, context, namespace), object_id=object_id, directory=directory)
+    )
     object_id = ObjectId.parse(get_str(details, "object"))
     if object_id.group_kind != OPERATION:
         details |= _describe_origin(directory, object_id=object_id, details=details, policy_path=policy_path)
@@ -175,7 +177,7 @@ def _resolve_kind(object_id: ObjectId, served: Collection[GroupKind]) -> ObjectI
     return object_id._replace(group=matches[0].group, kind=matches[0].kind) if len(matches) == 1 else object_id
 
 
-async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId) -> dict[str, JsonValue]:
+async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId, directory: Path) -> dict[str, JsonValue]:
     """Return what the cluster knows about the object."""
     async with connect(target) as client:
         mapper = RestMapper(client)
@@ -189,7 +191,7 @@ async def _fetch_details(target: ClusterTarget, *, object_id: ObjectId) -> dict[
         sync = await _find_sync(client, live, object_id=object_id, namespace=target.namespace)
         details: dict[str, JsonValue] = {"object": str(object_id), "live": "present" if live else "absent"}
         if live and object_id.group_kind == (IOSXE_CONFIG.group, IOSXE_CONFIG.name):
-            details["configuration"] = explain_config(live)
+            details["configuration"] = explain_config(locate_unverified(live, directory))
         if live and any(object_id.group_kind == (kind.group, kind.name) for kind in CONTROLLER_KINDS):
             details["controller"] = explain_controller_object(live)
         if not sync:

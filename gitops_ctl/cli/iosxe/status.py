@@ -4,12 +4,13 @@ Only selected status fields are shown, because `attempt` holds the token that co
 """
 
 from collections.abc import Iterator
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, get_ready_condition
 from gitops_ctl.cli.listing import list_visible_objects
 from gitops_ctl.core.conditions import is_true
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.iosxe.model import SLOT_REASONS, WARNING_REASONS, GrantReason
 
 if TYPE_CHECKING:
@@ -17,14 +18,40 @@ if TYPE_CHECKING:
 
 _STATUS_DRIFT_ENTRIES: Final = 5
 _EXPLAINED_FIELDS: Final = (
-    *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "transactionMode", "unsaved"),
-    *("grant", "plan", "outcome", "families", "drift", "retained", "cli", "history", "conditions"),
+    *("phase", "lastAppliedCommit", "lastDeviceCheck", "deviceRelease", "devicePlatform", "transactionMode", "unsaved"),
+    *("grant", "plan", "outcome", "families", "drift", "retained", "rewritten", "cli", "history", "conditions"),
 )
 
 
 async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list[JsonObject]:
     """Summarise every IOSXEConfig; there are none if the kind is not installed or may not be listed."""
-    return [summarize_config(obj) for obj in await list_visible_objects(client, IOSXE_CONFIG.path(namespace))]
+    objects = await list_visible_objects(client, IOSXE_CONFIG.path(namespace))
+    return [summarize_config(locate_unverified(obj, Path())) for obj in objects]
+
+
+def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
+    """Return the object with the `location` of each value that did not come back, if the checkout has that value."""
+    status = get_object(obj, "status")
+    failed = (
+        get_str(status, "outcome", "pointer") if get_str(status, "outcome", "reason") == "VerificationFailed" else ""
+    )
+
+    def locate(entry: JsonObject) -> JsonObject:
+        pointer = get_str(entry, "pointer")
+        if not pointer or not (get_bool(entry, "unverified") or pointer == failed):
+            return entry
+        from gitops_ctl.cli.iosxe.locations import locate_value  # noqa: PLC0415  it loads the resolver
+
+        location = locate_value(obj, pointer, directory)
+        return {**entry, "location": location} if location else entry
+
+    entries = get_objects(status, "drift", "entries")
+    if not entries or get_int(status, "observedGeneration") != get_int(obj, "metadata", "generation"):
+        return obj
+    return {
+        **obj,
+        "status": {**status, "drift": {**get_object(status, "drift"), "entries": list(map(locate, entries))}},
+    }
 
 
 def summarize_config(obj: JsonObject) -> JsonObject:
@@ -101,6 +128,11 @@ def _format_device_state(explanation: JsonObject) -> Iterator[tuple[str, str]]:
     yield from (("difference", _format_difference(entry)) for entry in entries)
     if (more := get_int(explanation, "drift", "total") - len(entries)) > 0:
         yield "difference", f"and {more} more"
+    for entry in get_objects(explanation, "rewritten"):
+        yield (
+            "rewritten",
+            f"{get_str(entry, 'pointer')}: the device keeps it as {get_str(entry, 'observed') or 'its default'}",
+        )
     yield from (("retained", str(path)) for path in get_list(explanation, "retained"))
     for block in get_objects(explanation, "cli"):
         yield "cli", f"{get_str(block, 'name')}: {get_str(block, 'state')} (not compared with the device)"
@@ -125,6 +157,8 @@ def _assess_readiness(obj: JsonObject) -> JsonObject:
         return ready  # the worker says why it has no plan
     if get_str(grant, "state") == "Waiting" or reason == GrantReason.PAUSED:
         return {**by_grant, "status": "Unknown"}
+    if get_str(ready, "reason") == "ValueUnverified":
+        return {**ready, "status": "False"}  # the worker has nothing left to do, but a person has
     if not ready:
         no_grant = "no grant yet; enable managedTopology in the chart, or start a local system with `up --devices`"
         hint = "no worker has reported yet" if grant else no_grant
@@ -142,8 +176,12 @@ def _format_counts(part: JsonObject) -> str:
 
 
 def _format_difference(entry: JsonObject) -> str:
-    path = get_str(entry, "pointer") or get_str(entry, "path")
-    values = [
-        f"{side} has {entry[field]}" for side, field in (("Git", "desired"), ("device", "observed")) if field in entry
-    ]
-    return f"{get_str(entry, 'operation')} {path}" + (f": {', '.join(values)}" if values else "")
+    path, action = get_str(entry, "pointer") or get_str(entry, "path"), get_str(entry, "operation")
+    sides = {"desired": "Git has", "observed": "device has"}
+    if get_bool(entry, "restores"):
+        action, sides["desired"] = "restore", "device had"
+    elif get_bool(entry, "unverified"):
+        action = "unverified"
+    values = ", ".join(f"{side} {entry[field]}" for field, side in sides.items() if field in entry)
+    location = f" ({get_str(entry, 'location')})" if "location" in entry else ""
+    return f"{action} {path}{location}" + (f": {values}" if values else "")

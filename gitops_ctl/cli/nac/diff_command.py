@@ -47,7 +47,7 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
     if observed:
         from gitops_ctl.cli.nac.observed import fetch_observations  # noqa: PLC0415
 
-        objects = run_async(fetch_observations(target))
+        objects = run_async(fetch_observations(target, options["directory"]))
         selected = _select(objects, device, target.namespace, where="the cluster")
         diffs = [diff for diff in selected if diff.notes or diff.changes or diff.error]
     else:
@@ -113,6 +113,7 @@ def _diff_to_json(diff: DeviceDiff) -> JsonObject:
             "pointer": change.pointer,
             "old": change.observed or None,
             "new": change.desired or None,
+            **({"restores": True} if change.restores else {}),
         }
         for change in diff.changes
     ]

@@ -40,16 +40,20 @@ def load_commit(checkout: Checkout, revision: str) -> list[DeviceSpec]:
     return specs
 
 
-def load_work_tree(root: Path) -> list[DeviceSpec]:
-    """Load the working tree as it would be after `nac resolve`."""
+def load_documents(root: Path) -> DocumentSet:
+    """Load the documents of the working tree."""
     entries = [
         TreeFile(entry.path, entry.mode) for entry in scan_worktree(root, excluded=frozenset(list_git_ignored(root)))
     ]
     load_file = functools.cache(lambda entry: load(read_entry(entry, root=root), file=entry.path))
-    documents = assemble_set(
+    return assemble_set(
         FileReader(lambda entry: read_entry(entry, root=root), load_file), entries, path="", per_sync=True
     )
-    files = DirectoryFiles(root)
+
+
+def load_work_tree(root: Path) -> list[DeviceSpec]:
+    """Load the working tree as it would be after `nac resolve`."""
+    documents, files = load_documents(root), DirectoryFiles(root)
     specs = read_device_specs(documents)
     problems = _find_broken_configs(documents, files)
     for discovered in _find_projects(documents, files):

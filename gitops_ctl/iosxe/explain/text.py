@@ -3,6 +3,7 @@
 import json
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
 from gitops_ctl.iosxe.plan.diff import Change
@@ -10,6 +11,8 @@ from gitops_ctl.iosxe.plan.diff import Change
 
 def format_change(change: Change) -> str:
     """Return one line that starts with `+`, `-` or `~`."""
+    if change.restores:
+        return f"{format_change(replace(change, restores=False))} (restored: the device had this before)"
     desired, observed = _format_value(change.desired), _format_value(change.observed)
     match change.operation:
         case "create":

@@ -18,6 +18,7 @@ from gitops_ctl.cli.iosxe.status import (
     explain_config,
     format_config_details,
     format_config_explanation,
+    locate_unverified,
     summarize_config,
 )
 from gitops_ctl.cli.kinds import IOSXE_CONFIG, parse_object_ref
@@ -161,3 +162,29 @@ def test_reconcile_with_source_requests_the_source_the_sync_and_the_config_in_tu
     assert run(["reconcile", "iosxeconfig/access-1", "-n", "campus", "--with-source"]) == (0 if is_from_git else 1)
     expected = ["team/gitsources/network", "team/syncs/site", "campus/iosxeconfigs/access-1"] if is_from_git else []
     assert [path.partition("/namespaces/")[2] for path in tokens] == expected
+
+
+RAW_DATA = """iosxe:
+  devices:
+    - name: access-1
+      configuration:
+        snmp_server:
+          contact: desk
+"""
+
+
+def test_a_value_that_did_not_come_back_is_not_ready_and_has_its_file_and_line(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    for directory in (".gitops-ctl", "data"):
+        Path(directory).mkdir()
+    Path("data/site.nac.yaml").write_text(RAW_DATA)
+    assert run(["nac", "resolve", ".", "--write", "configs", "--namespace", "campus"]) in (0, 2)
+    entry = {"operation": "create", "pointer": "/snmp_server/contact", "unverified": True}
+    obj = live(ready=("True", "ValueUnverified"), drift={"total": 1, "entries": [entry]})
+    obj["spec"] = yaml.safe_load(Path("configs/access-1.yaml").read_text())["spec"]
+    summary = summarize_config(locate_unverified(obj, tmp_path))
+    assert (summary["ready"], summary["differences"][0]["location"]) == ("False", "data/site.nac.yaml:6")
+    assert "data/site.nac.yaml:6" in "".join(format_config_details(summary))
+
+    obj["spec"]["source"]["inline"]["snmp_server"]["contact"] = "another revision"
+    assert locate_unverified(obj, tmp_path) == obj

@@ -1,0 +1,40 @@
+"""Finds the file and line of a value of an IOSXEConfig in the local checkout. The worker knows only its pointer."""
+
+from functools import cache
+from pathlib import Path
+
+from gitops_ctl.cli.nac.options import resolve_files, show_path
+from gitops_ctl.cli.nac.revisions import load_documents
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.documents.files.worktree import find_repository_root, is_root
+from gitops_ctl.documents.parsing.positions import locate
+from gitops_ctl.nac.export import find_source
+from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.nac.model import ResolvedProject
+
+_load_documents = cache(load_documents)
+
+
+@cache
+def _resolve_project(root: Path, source: str) -> ResolvedProject:
+    return resolve_files(DirectoryFiles(root), source)
+
+
+def locate_value(obj: JsonObject, pointer: str, directory: Path) -> str:
+    """Return `file:line`, in the raw data if it is resolved from there; empty unless the checkout has this spec."""
+    root, name = find_repository_root(directory), get_str(obj, "metadata", "name")
+    if not is_root(root):
+        return ""
+    inline, documents = get_object(obj, "spec", "source", "inline"), _load_documents(root)
+    for document in (*documents.documents, *documents.duplicates):
+        is_same = (document.id.kind, document.id.name) == ("IOSXEConfig", name)
+        if not is_same or get_object(document.tree, "spec", "source", "inline") != inline:
+            continue
+        source = find_source(document.file, document.tree)
+        device = None if source is None else _resolve_project(root, source).find_device(name)
+        if device is not None and device.configuration == inline:
+            origin = device.find_origin(pointer)
+            return f"{show_path(root, origin.file)}:{origin.line}"
+        line, _ = locate(document.text, f"{document.base}/spec/source/inline{pointer}")
+        return f"{show_path(root, document.file)}:{line + document.offset}"
+    return ""
