@@ -91,6 +91,7 @@ def _find_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership 
 
 
 def _is_ours(node: ConfigNode, record: Ownership | None, mask: SecretMask) -> bool:
+    """Return True if a write of the node, or of something below it, is known to have happened."""
     record = confirm_record(record, node)
     if record is None or record.implicit:
         return False
@@ -107,6 +108,14 @@ def _keep_owned(node: ConfigNode, record: Ownership, mask: SecretMask) -> Config
     records = ((child, find_record(child, record, mask)[0]) for child in node.children.values())
     kept = (_keep_owned(child, below, mask) for child, below in records if below)
     return replace(node, children={child.node_id: child for child in kept})
+
+
+def _keep_foreign(node: ConfigNode, parent: Ownership, mask: SecretMask) -> ConfigNode | None:
+    record = find_record(node, parent, mask)[0]
+    if record is None or not _is_ours(node, record, mask):
+        return node
+    kept = [] if record.atomic else [_keep_foreign(child, record, mask) for child in node.children.values()]
+    return replace(node, children={child.node_id: child for child in kept if child}) if any(kept) else None
 
 
 def _load(original: Original, observed: ConfigNode, present: Trail, mask: SecretMask) -> Trail | None:
@@ -145,18 +154,25 @@ class _Collector:
     def collect(self, edit: EditNode, owned: Ownership, trail: Trail) -> bool:
         """Save what an edit replaces below its node. Return True if it changes more than secrets."""
         is_changed = False
+        secrets: list[tuple[Trail, ConfigNode]] = []
         for child in edit.children:
             desired, observed = child.desired, child.observed
             if desired is not None and desired.restored:
                 continue
             for node in child.displaced:
-                if desired and not _is_ours(node, find_record(node, owned, self.mask)[0], self.mask):
-                    self.save((*trail, node), desired.key)
+                if desired and (foreign := _keep_foreign(node, owned, self.mask)):
+                    self.save((*trail, foreign), desired.key)
             if observed is None:
-                is_changed |= _has_comparable(child)
+                is_changed |= _has_comparable(child) or not self.is_first
                 continue
             record = confirm_record(find_record(observed, owned, self.mask)[0], observed)
             is_changed |= self._collect_existing(child, record, (*trail, observed))
+            if desired is not None and record is None and not _has_comparable(child) and not child.children:
+                secrets.append(((*trail, observed), desired))
+        # A secret and its encryption type are one command.
+        if any(build_path(leaf, self.mask) in self.originals for leaf, _ in secrets):
+            for leaf, desired in secrets:
+                self.save(leaf, desired.key, desired)
         return is_changed
 
     def _collect_existing(self, edit: EditNode, record: Ownership | None, trail: Trail) -> bool:
@@ -171,15 +187,7 @@ class _Collector:
         is_changed = _has_comparable(edit) or not (self.is_first or (desired and desired.value == observed.value))
         if desired is not None and not is_known and is_changed:
             self.save(trail, desired.key, desired)
-            if desired.secret or desired.write_only:
-                self._save_secret_siblings(trail, desired.key)
         return is_changed
-
-    def _save_secret_siblings(self, trail: Trail, key: str) -> None:
-        """A secret and its encryption type are one command."""
-        for sibling in trail[-2].children.values() if len(trail) > 1 and not trail[-2].keys else ():
-            if sibling.schema.kind == "leaf":
-                self.save((*trail[:-1], sibling), key, causes=(build_path(trail, self.mask),))
 
     def save(
         self,
@@ -219,8 +227,9 @@ def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) 
         if is_whole or node_id in declared
     )
     saved = SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
-    if node.node_id[0] not in (node.schema.name,) and ":" not in node.node_id[0]:
+    if node.node_id[0] != node.schema.name and ":" not in node.node_id[0]:
         saved.name = node.schema.name  # a form that shares its id with another one
+    saved.secret |= desired is not None and desired.secret
     saved.unmapped = node.unmapped if is_atomic else None
     return saved
 

@@ -101,9 +101,10 @@ class TreeOverlay(Generic[Root]):
         return parent
 
     def put(self, trail: Trail, *, pointer: str, restored: bool = False) -> None:
-        """Declare the last node of a trail with all that is below it."""
+        """Declare the last node of a trail with all that is below it, except what the view says must be absent."""
         parent = self.open(trail[:-1], pointer=pointer, restored=restored)
-        parent.children[trail[-1].node_id] = _declare(trail[-1], pointer, restored=restored)
+        node = trail[-1]
+        parent.children[node.node_id] = _declare(node, parent.children.get(node.node_id), pointer, restored=restored)
 
     def remove(self, trail: Trail) -> None:
         self.open(trail[:-1]).children.pop(trail[-1].node_id, None)
@@ -116,9 +117,14 @@ class TreeOverlay(Generic[Root]):
         return node
 
 
-def _declare(node: ConfigNode, pointer: str, *, restored: bool) -> ConfigNode:
+def _declare(node: ConfigNode, old: ConfigNode | None, pointer: str, *, restored: bool) -> ConfigNode:
+    if old is not None and old.absent:
+        return old
     declared = copy(node)
     declared.declared, declared.pointer, declared.restored = True, pointer, restored
     declared.atomic |= isinstance(node, UnmappedNode)
-    declared.children = {key: _declare(child, pointer, restored=restored) for key, child in node.children.items()}
+    absences = {key: child for key, child in old.children.items() if not child.exists} if old else {}
+    declared.children = absences | {
+        key: _declare(child, absences.get(key), pointer, restored=restored) for key, child in node.children.items()
+    }
     return declared

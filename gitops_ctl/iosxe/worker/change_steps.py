@@ -57,8 +57,10 @@ class PlanSteps:
         return build_edit(self._stages.build()) if self._stages.postpone(commands) else None
 
     def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
-        old, new = self._parse(before), self._parse(after)
-        self._reviewed = new
+        new = self._reviewed = self._parse(after)
+        if self._review.is_complete(new):
+            return Review()
+        old = self._parse(before)
         has_effect = bool(plan_reverse(old, new, None).children)
         resend = self._review.review(old, new, is_locked=is_locked, may_resend=has_effect or not is_locked)
         if resend is not None:

@@ -290,6 +290,16 @@ class PlanCases:
         device.apply({})
         assert device.snapshot() == expect(port())
 
+    def test_a_replaced_secret_is_restored_with_its_type(self, device):
+        def enable(secret):
+            return {"system": {"enable_secret": secret, "enable_secret_type": "9"}}
+
+        device.apply(vlans(10))
+        device.edit_by_hand(enable("old-value"))
+        device.apply(vlans(10) | enable("new-value"))
+        device.apply({})
+        assert device.snapshot() == expect(enable("old-value"))
+
     def test_a_replaced_secret_is_restored_without_being_stored(self, device):
         device.apply(vlans(10))
         device.edit_by_hand(user(secret="old-value", secret_encryption="9"))

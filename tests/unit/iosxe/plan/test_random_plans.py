@@ -99,8 +99,37 @@ def check_failed_writes(by_hand, ours, *failed):
     assert foreign <= {(path, node.value) for path, node in read_nodes(device).items()}
 
 
+def check_restores(by_hand, *ours):
+    """Every value that was set by hand is there in the end, unless the data declared it as it was."""
+    device = ManagedDevice(Datastore())
+    device.apply({"system": {"hostname": "owned"}} if "system" not in by_hand else {"cdp": {"holdtime": 30}})
+    owned = read_nodes(device)
+    device.edit_by_hand(by_hand)
+    first = {path: node.value for path, node in read_nodes(device).items() if not node.children and path not in owned}
+    imported = set()
+    for configuration in ours:
+        present = read_nodes(device)
+        plan = device.apply(configuration)
+        edited = {id(edit.desired) for edit in list_edits(plan.edit) if not (edit.node.secret or edit.node.write_only)}
+        for path, node in list_nodes(plan.desired).items():
+            is_same = path in present and id(node) not in edited and not node.restored
+            imported |= (
+                {path} if is_same and (node.schema.kind != "container" or is_trunk_vlans(node.schema)) else set()
+            )
+    device.apply({})
+    last = read_nodes(device)
+    for path, value in first.items():
+        if not any(path[:n] in imported for n in range(len(path) + 1)):
+            assert (path in last and last[path].value) == value, path
+
+
+def list_edits(edit):
+    return [below for child in edit.children for below in (child, *list_edits(child))]
+
+
 @pytest.mark.parametrize("key", list_table_keys())
 def test_only_what_is_owned_changes(key):
     for configurations in draw_sequences(key):
         check_successful_writes(configurations)
         check_failed_writes(*configurations)
+        check_restores(*configurations[:3])

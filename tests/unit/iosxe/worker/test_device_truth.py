@@ -83,7 +83,7 @@ def move_contact(native):
 
 
 def merge_vlans(native):
-    entries = find(native, "ip/arp/inspection/filter/vlan-new")
+    entries = find(native, "vlan/configuration-entry")
     if {entry[0].text for entry in entries} >= {"10", "11"}:
         entries[0][0].text = "10-11"
         entries[1].getparent().remove(entries[1])
@@ -97,7 +97,7 @@ FORMS = {
     "text": (loopback(description="Core  Uplink"), change_text("interface/Loopback/description", str.upper)),
     "key": ({"vrfs": [{"name": "amber", "description": "a"}]}, change_text("vrf/definition/name", str.upper)),
     "place": ({"snmp_server": {"contact": "desk"}}, move_contact),
-    "merged": ({"arp": {"inspection_filters": [{"name": "HOSTS", "vlans": [{"ids": [10, 11]}]}]}}, merge_vlans),
+    "merged": ({"vlan": {"vlans": [{"id": 10, "vni": 5000}, {"id": 11, "vni": 5000}]}}, merge_vlans),
 }
 
 
@@ -112,7 +112,7 @@ def test_an_unknown_form_is_written_once_and_removed_when_it_leaves_git(
         if at_once:
             rewrite_at_once(rig)
         first = rig.read_xml()
-        await commit(rig, inline | WITNESS, driftDetectInterval="3h")
+        await commit(rig, WITNESS | inline, driftDetectInterval="3h")
         await rig.restart(after_s=1)
         await rig.clock.sleep(6 * 3600)
         status = await rig.read_status()
