@@ -9,7 +9,7 @@ import time
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import AsyncExitStack
-from itertools import cycle
+from itertools import cycle, groupby
 from typing import Any
 
 import aiohttp
@@ -29,6 +29,7 @@ from tools.bench.real_fleet import RealFleet, count_observations
 
 MAX_MEMORY_MIB = 250
 _BINDING = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/gitops-ctl-config-status"
+_CLOSE = "close-session"
 _PROCESS = "worker-network"
 _VLANS = range(10, 60)
 _PORTS = range(1, 49)
@@ -141,8 +142,9 @@ async def _check_all(
 
     await until(lambda: _has_checked(metrics, expected), "every device is read", limit_s=300.0, poll_s=1.0)
     await until(is_done, "every request is answered", poll_s=1.0)
-    # <get> is the worker's network sample, which has its own schedule.
-    return Counter(name for switch in switches for name in switch.requests if name not in ("get", "close-session"))
+    # Two <get> in one session are the worker's network sample, which has its own schedule.
+    sessions = [list(names) for switch in switches for _, names in groupby(list(switch.requests), _CLOSE.__eq__)]
+    return Counter(name for names in sessions if names != ["get", "get"] for name in names if name != _CLOSE)
 
 
 async def _read_metrics(address: str) -> str:

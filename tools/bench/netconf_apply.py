@@ -23,8 +23,10 @@ from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint
 from gitops_ctl.iosxe.mapping.edit import build_edit, build_filter
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied
 from gitops_ctl.iosxe.plan.ownership import decode_ownership
+from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.transaction.context import TransactionContext
 from gitops_ctl.iosxe.worker.transaction.model import Attempt, PreparedChange, RunningConfig, TransactionResult
 from gitops_ctl.iosxe.worker.transaction.run import run_transaction
@@ -123,7 +125,7 @@ async def apply_with_transaction(endpoint: SshEndpoint, configuration: dict[str,
 
     async def prepare(observation: RunningConfig) -> PreparedChange:
         plan = compute_plan(desired, parse_native(observation.native), ownership)
-        return PreparedChange(build_edit(plan), lambda native: is_applied(plan, parse_native(native)))
+        return PlanSteps(plan, Profile()).prepare()
 
     async def record(_attempt: Attempt) -> None:
         """The API server is not part of this comparison."""
