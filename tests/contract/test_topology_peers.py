@@ -493,8 +493,6 @@ def test_machines_of_a_known_type_become_part_of_a_pool_and_others_do_not(peer_p
     assert _pool_labels(peer_plane, "rule-intel-untold") == _pool_labels(peer_plane, "rule-other") == {}
 
 
-# -- CRDs --
-
-
+@pytest.mark.slow  # needs Go
 async def test_the_definitions_of_the_double_are_those_of_the_pinned_modules() -> None:
     assert FILE.read_text() == rendered(await published())

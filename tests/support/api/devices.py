@@ -165,6 +165,8 @@ def a_full_device() -> dict[str, Any]:
         credentialSecretRef={"name": "switch-1"},
         tls={"enabled": True, "insecureSkipVerify": False, "secretRef": {"name": "tls"}},
         netconfPort=830,
+        jumpHost={"address": "jump.example.net", "port": 22, "credentialSecretRef": {"name": "jump"}},
+        allowSshSha1=True,
         allowUnconfirmedWrites=True,
         gnoi={
             "port": 9339,

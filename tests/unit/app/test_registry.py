@@ -7,6 +7,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import pytest
+
 from gitops_ctl.app import domains
 from gitops_ctl.app.registry import DOMAINS
 
@@ -30,6 +32,7 @@ def test_every_domain_module_is_listed() -> None:
     assert modules == set(DOMAINS)
 
 
+@pytest.mark.slow
 def test_only_the_first_call_registers_and_imports_do_not() -> None:
     run("""
 from importlib import import_module

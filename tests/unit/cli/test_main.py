@@ -157,6 +157,7 @@ def test_completing_a_command_imports_none() -> None:
     assert sorted(done.stderr.split()) == ["gitops_ctl.cli.complete", "gitops_ctl.cli.main", "gitops_ctl.cli.output"]
 
 
+@pytest.mark.slow
 def test_start_up_takes_less_than_150_ms_of_processor_time() -> None:
     script = (
         "import resource; from gitops_ctl.cli.main import run; run(['--help'])\n"

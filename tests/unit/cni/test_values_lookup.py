@@ -178,6 +178,7 @@ async def test_values_that_cannot_be_edited_say_why_and_what_to_set(repository: 
     assert await repository.desk.desired_proposal(cluster, operation, bench.authority) is None
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "branch", "why"),
     [("network", "main", ""), ("other", "main", "OtherRepository"), ("network", "x", "OtherBranch")],

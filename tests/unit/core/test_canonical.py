@@ -31,12 +31,14 @@ def shuffled(obj, source):
     return obj
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(tree=TREES, seed=st.integers(0, 1000))
 def test_the_order_of_keys_and_the_type_of_lists_do_not_count(tree, seed):
     assert canonical_json(tree) == canonical_json(shuffled(tree, random.Random(seed)))
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(tree=TREES)
 def test_the_bytes_mean_the_same_tree_and_encode_to_themselves(tree):

@@ -15,6 +15,7 @@ PATHS = st.lists(st.sampled_from("abc"), min_size=1, max_size=4)
 TREE = {"metadata": {"name": "a", "generation": 2, "hidden": True, "list": [{"x": 1}, "y", None], "none": None}}
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(tree=st.dictionaries(st.sampled_from("abc"), TREES), path=PATHS)
 def test_every_reader_answers_with_its_type_whatever_is_there(tree, path):

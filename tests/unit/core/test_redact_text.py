@@ -96,6 +96,7 @@ def test_H22_a_credential_does_not_survive_in_this_form(form):
     assert redact_text(text) == text
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(name=NAMES, value=SECRETS, before=LINES, after=LINES, form=st.sampled_from(tuple(FORMS.values())))
 def test_H22_no_generated_secret_survives(name, value, before, after, form):

@@ -40,6 +40,7 @@ def test_the_user_of_the_device_wins():
     assert endpoint(user="netops", username=b"automation", password=b"x").login.username == "netops"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("name", PRIVATE)
 def test_a_private_key_of_each_type_and_form_can_sign(name, form):

@@ -62,7 +62,7 @@ OURS = {
     *("NetconfUnavailable", "HostKeysInvalid", "DeviceHostKeyRefused", "DeviceCredentialRefused", "NetconfReplyLost"),
     *("NetconfRefused", "NetconfAnswerUnusable", "DeviceCredentialInvalid", "PhysicalIdentityMismatch"),
     *("JournalUnavailable", "ClaimHistoryLost"),
-    "WorkerWithoutPod",
+    *("WorkerWithoutPod", "SshSha1Required"),
     *("ShardChanged", "SourceNotFollowed"),
     *("SpliceRefused", "ValuesRefused"),
     *(

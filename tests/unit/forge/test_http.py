@@ -263,6 +263,7 @@ async def test_an_odd_address_is_rejected_before_anything_is_sent(url):
     assert script.asked == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "failure",
     [

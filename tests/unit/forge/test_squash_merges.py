@@ -56,6 +56,7 @@ class TestGitlab(SquashContract):
     def forge(self) -> GitlabPulls:
         return GitlabPulls(FakeGitlab(), usual_team()["forge"])
 
+    @pytest.mark.slow
     async def test_a_merge_train_lands_merges_of_squashes_or_the_squashes_alone(self, team: SquashingTeam) -> None:
         team.commit({A: config_map("a")}, branch="first")
         team.commit({B: config_map("b")}, branch="second")

@@ -210,6 +210,7 @@ def test_a_ladder_of_criss_crosses_is_replayed(repo):
         assert replay_merge(store, *store.links(merge).parents, actual_tree=tree) == ()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("wide", "deep"), [(2, 12), (12, 7), (80, 1)])
 def test_a_ladder_that_would_take_longer_than_anybody_waits_is_rejected_at_once(repo, wide, deep):
     merge, tree = _ladder(repo, wide=wide, deep=deep)

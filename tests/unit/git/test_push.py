@@ -145,6 +145,7 @@ def test_a_lease_on_a_branch_that_is_gone_is_lost(harness: Desk):
     assert error.value.actual == ""
 
 
+@pytest.mark.slow
 async def test_the_push_of_the_product_runs_in_a_child_process(harness: Desk, remote: BareRemote):
     commit = harness.commit(a="x: 2\n")
     assert await ChildTransport().push(harness.request(commit)) == PushResult(commit, OURS)

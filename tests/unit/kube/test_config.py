@@ -233,6 +233,7 @@ async def test_in_a_pod_the_token_is_read_again_by_the_boot_clock(
     assert config.credentials.authorization.split() == ["Bearer", "second"]
 
 
+@pytest.mark.slow
 def test_the_client_library_is_not_imported_before_it_is_needed() -> None:
     code = "import sys, gitops_ctl.kube.client, gitops_ctl.kube.runtime.informer; print('kubernetes' in sys.modules)"
 

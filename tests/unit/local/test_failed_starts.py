@@ -45,6 +45,7 @@ def programs(tmp_path: Path) -> Programs:
     return Programs(tmp_path / "programs")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("component", ["etcd", "kube-apiserver"])
 async def test_a_component_that_ends_is_named_with_what_it_reported(
     programs: Programs, tmp_path: Path, component: str
@@ -65,6 +66,7 @@ async def test_a_server_that_never_gets_ready_is_given_up(programs: Programs, tm
     assert processes_of(str(tmp_path / "system")) == []
 
 
+@pytest.mark.slow
 async def test_a_taken_port_leads_to_another_start_with_other_ports(programs: Programs, tmp_path: Path) -> None:
     seen = tmp_path / "seen"
     programs.does(

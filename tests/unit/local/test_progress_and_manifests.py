@@ -90,6 +90,7 @@ async def test_the_files_are_copied_once_and_found_again_without_go(
     assert await fetch_module_files(module) == files
 
 
+@pytest.mark.slow
 async def test_another_choice_of_the_same_module_is_another_copy(module: ModuleFiles) -> None:
     await fetch_module_files(module)
     assert list(await fetch_module_files(replace(module, patterns=("other/*.yaml",)))) == ["other/c.yaml"]

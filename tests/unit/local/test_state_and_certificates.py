@@ -154,6 +154,7 @@ def test_relative_homes_are_the_same_for_children_that_run_elsewhere(monkeypatch
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["ca.crt", "ca.key", "service-account.key", "service-account.pub"])
 def test_a_kept_key_or_certificate_that_is_empty_is_named_with_a_remedy_that_works(tmp_path: Path, name: str) -> None:
     def load() -> object:

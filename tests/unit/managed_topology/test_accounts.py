@@ -72,6 +72,7 @@ def list_notes(harness: DeviceHarness, code: ErrorCode) -> str:
     return "\n".join(note for _, reason, _, note in harness.told if reason == code.reason)
 
 
+@pytest.mark.slow
 async def test_the_epoch_follows_the_account_policies_and_nothing_else(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("gitops_ctl.managed_topology.admission_check.build_probes", lambda _namespace: ())
 
@@ -114,6 +115,7 @@ def test_accounts_without_an_epoch_are_replaced_once_in_order() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_the_network_account_waits_for_an_upgrade_but_the_node_account_does_not() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness)
@@ -151,6 +153,7 @@ def test_a_held_lease_delays_a_rotation(holder: str, at_once: set[str], after_ex
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_pod_that_does_not_stop_keeps_the_new_account_away() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before, pod = await begin(harness), f"{PODS}/{NETWORK_ACCOUNT}-x"
@@ -248,6 +251,7 @@ def test_what_the_manager_may_not_delete_keeps_the_account_in_quarantine(expose:
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_nothing_else_causes_a_quarantine() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         before = await begin(harness, AUDITED)

@@ -79,6 +79,7 @@ def test_another_policy_than_that_of_the_release_is_no_proof(live: Any, says: st
     assert says in check_policy(live, WANTED)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("change", "says"),
     [

@@ -3,6 +3,8 @@
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from gitops_ctl.fleet import names
 from gitops_ctl.managed_topology.options import WorkerAccess
 from tests.support.api.rollouts import an_upgrade
@@ -36,6 +38,7 @@ async def claimed_leaf(harness: DeviceHarness) -> None:
         await harness.admin.patch_merge(f"{LEAVES}/leaf-1", {"status": status}, subresource="status")
 
 
+@pytest.mark.slow
 def test_another_template_of_the_network_plane_waits_for_an_unresolved_claim_and_says_for_which() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await begin(harness)
@@ -135,6 +138,7 @@ def test_no_template_waits_for_the_claim_on_a_retired_device() -> None:
     with_device_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_claim_without_a_class_gets_the_named_one_and_then_keeps_it() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await begin(harness)

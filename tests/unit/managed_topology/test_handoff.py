@@ -43,6 +43,7 @@ async def read_state(harness: DeviceHarness) -> tuple[HandoffPhase, str]:
 DONE = (HandoffPhase.COMPLETE, "True/HandoffComplete")
 
 
+@pytest.mark.slow
 def test_a_released_device_leaves_its_node_and_stays_released() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await begin(harness)

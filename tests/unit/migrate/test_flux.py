@@ -97,6 +97,7 @@ def test_a_release_gets_its_patched_values_a_pin_and_the_dependents_of_its_kusto
     assert specs["base"]["render"]["exclude"] == [{"group": f"{name}.toolkit.fluxcd.io"} for name in ("helm", "source")]
 
 
+@pytest.mark.slow
 def test_an_unpinned_chart_is_pending_until_it_is_reachable_and_then_keeps_its_pin(bench: MigrationBench) -> None:
     bench.write({ENTRY: build_kustomization("apps", "apps"), "apps/release.yaml": build_release(version="1.x")})
 

@@ -60,6 +60,7 @@ async def test_crds_that_are_installed_later_are_served_without_a_restart(client
         await until_reason(client, "campus", "WorkerUnavailable")
 
 
+@pytest.mark.slow
 async def test_a_new_owner_creates_its_worker_only_after_that_of_its_rival_is_gone(client, tmp_path, monkeypatch):
     await install_crds(client)
     old, new = (DEPLOYMENT.path("team-a", f"{name}-controller-worker") for name in ("b", "a"))

@@ -60,6 +60,7 @@ async def test_an_asked_change_becomes_a_pull_request_and_the_status_says_which(
     assert lab.tokens == [TOKEN]
 
 
+@pytest.mark.slow
 async def test_P05_an_idle_proposal_writes_nothing(lab: Tenant):
     await lab.ask()
     version = (await lab.until_reason("Open"))["metadata"]["resourceVersion"]
@@ -80,6 +81,7 @@ async def test_a_killed_manager_leaves_one_pull_request(lab: Tenant):
     assert len(lab.forge.pulls) == len(lab.git.pushes) == 1
 
 
+@pytest.mark.slow
 async def test_a_merge_a_revert_and_the_command_are_shown_one_after_the_other(lab: Tenant):
     await lab.ask()
     await lab.until_reason("Open")
@@ -96,6 +98,7 @@ async def test_a_merge_a_revert_and_the_command_are_shown_one_after_the_other(la
     assert (again["status"]["number"], again["status"]["lastHandledReopenAt"]) == (2, "1")
 
 
+@pytest.mark.slow
 async def test_the_refresh_policy_of_the_source_and_a_request_say_when_a_moved_base_is_followed(lab: Tenant):
     first = (await opened(lab))["headCommit"]
     lab.remote.commit({"README.md": "# one\n"})
@@ -421,6 +424,7 @@ async def test_plain_git_pushes_the_branch_and_says_how_to_open_it_by_hand(plain
     assert branch in plain.remote.branches()
 
 
+@pytest.mark.slow
 async def test_plain_git_respects_a_branch_that_a_person_deleted_or_changed(plain: Tenant):
     await plain.ask()
     branch = (await plain.until_reason("Open"))["status"]["branch"]

@@ -14,6 +14,7 @@ from tests.support.proposal.harness import ADD, REPLACE, TEXT, VALUES, Crash, Pr
 ON_TOP: FileEdit = (VALUES, YamlEdit(0, "/kubeProxyReplacement", "replace", True, "strict"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("edit", [ADD, ON_TOP], ids=["beside", "on-top"])
 async def test_after_a_merge_another_change_of_the_same_operation_is_proposed(harness: ProposalHarness, edit: FileEdit):
     await harness.run()
@@ -85,6 +86,7 @@ async def test_a_no_to_a_pull_request_that_was_never_recorded_is_heard(harness: 
     assert list(harness.forge.pulls) == [1, 2]
 
 
+@pytest.mark.slow
 async def test_the_search_for_a_free_name_continues_in_the_next_reconcile_and_beyond_nine(harness: ProposalHarness):
     theirs = harness.remote.head("main")
     for suffix in ("", *(f"-{number}" for number in range(2, 11))):

@@ -89,6 +89,7 @@ async def test_what_we_close_a_second_time_was_no_people_no(harness: ProposalHar
     assert [pull.number for pull in harness.forge.open()] == [2]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("act", ["create", "close", "put_comment", "update"])
 async def test_a_manager_that_lost_its_lead_while_it_looked_writes_nothing_to_the_forge(
     harness: ProposalHarness, act: str

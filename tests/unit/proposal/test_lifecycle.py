@@ -68,6 +68,7 @@ async def test_rule_01_a_tip_that_moves_between_look_and_push_stops_the_push(har
     assert (await harness.run()).decision.reason == "ModifiedByOthers"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ended", ["withdrawn", "superseded", "expired", "deleted"])
 async def test_rule_02_a_modified_pull_request_is_commented_and_never_closed(harness: ProposalHarness, ended: str):
     await harness.run()
@@ -78,6 +79,7 @@ async def test_rule_02_a_modified_pull_request_is_commented_and_never_closed(har
     assert not any(CLOSE_MARKER in comment.text for comment in harness.forge.said[pull.number])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("ended", "phase"),
     [("withdrawn", "Superseded"), ("superseded", "Superseded"), ("expired", "Expired"), ("deleted", "Superseded")],
@@ -328,6 +330,7 @@ async def test_rule_15_a_people_branch_of_our_name_stays_and_ours_gets_a_suffix(
     assert harness.remote.head(harness.branch) == theirs
 
 
+@pytest.mark.slow
 async def test_merged_and_reverted_is_reported_and_proposed_again_only_by_command_or_a_new_operation(
     harness: ProposalHarness,
 ):

@@ -62,6 +62,7 @@ async def test_a_symlink_is_never_followed(lab: Tenant, path: str, target: str):
     assert lab.forge.pulls == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "expected"),
     [({}, (500 * 2**20, 60.0)), ({"limits": {"bytes": 2**20}, "timeout": "10m"}, (2**20, 120.0))],

@@ -46,6 +46,7 @@ async def test_another_source_closes_the_old_pull_request_first_also_over_an_out
     assert (lab.forge.open(), list(lab.forge.pulls), list(second.pulls)) == ([], [1], [1])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["the old source is deleted", "the source gets another address"])
 async def test_a_pull_request_that_cannot_be_reached_any_more_is_named_and_stops_nothing(
     lab: Tenant, how: str, monkeypatch: pytest.MonkeyPatch
@@ -83,6 +84,7 @@ async def test_an_old_forge_that_stays_down_is_waited_for_up_to_a_bound(
     assert f"{lab.forge.pulls[1].url} is no longer watched (the forge is away)" in told["LeftBehind"]
 
 
+@pytest.mark.slow
 async def test_what_was_merged_stays_merged_when_the_source_gets_another_address(lab: Tenant) -> None:
     second = await second_repository(lab)
     lab.forge.merged_by_person(1)

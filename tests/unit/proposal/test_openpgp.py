@@ -55,6 +55,7 @@ def test_the_same_payload_gives_two_signatures_that_are_both_known_as_ours(signe
     assert not openpgp().has_signed(b"payload", first)
 
 
+@pytest.mark.slow
 async def test_one_signed_commit_in_one_pull_request_and_then_silence(
     tmp_path: Path, key: SshKey, signer: PayloadSigner
 ) -> None:
@@ -104,6 +105,7 @@ async def test_without_any_memory_our_commit_is_known_by_what_it_holds_and_by_wh
     assert [pull.head.branch for pull in harness.forge.open()] == [harness.branch]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("what", ["signature", "tree", "none"])
 async def test_the_same_commit_with_anothers_signature_or_another_tree_is_not_ours(
     tmp_path: Path, key: SshKey, what: str

@@ -1,5 +1,7 @@
 """When a Proposal is requeued, and when it is not."""
 
+import pytest
+
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.forge.errors import AnswerRefused
 from tests.support.proposal.controller import Tenant
@@ -35,6 +37,7 @@ async def look_at(lab: Tenant, name: str = "site-1-cni") -> float | None:
     return await controller.reconciler.reconcile(NamespacedName(lab.namespace, name))
 
 
+@pytest.mark.slow
 async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: Tenant):
     await lab.ask("a")
     await lab.until_reason("Open", name="a")
@@ -50,6 +53,7 @@ async def test_a_superseded_one_stays_so_when_the_younger_one_is_withdrawn(lab: 
     await lab.until_reason("Open", name="a")
 
 
+@pytest.mark.slow
 async def test_a_merged_one_is_watched_only_while_it_has_changes(lab: Tenant):
     async def withdrawn() -> bool:
         return bool((await lab.get())["status"]["observedGeneration"] == 2)

@@ -208,6 +208,7 @@ def test_a_generator_does_not_replace_a_document_of_a_stricter_path(tmp_path: Pa
     }
 
 
+@pytest.mark.slow
 def test_a_patch_that_is_a_whole_document_is_no_plain_document(tmp_path: Path) -> None:
     files = {"app/prod/map.yaml": config_map("map"), "app/patch.yaml": config_map("map")}
     text = kustomization("prod/map.yaml", patches=[{"path": "patch.yaml"}])
@@ -295,6 +296,7 @@ def test_an_endorsement_needs_the_right_the_path_and_the_threshold(tmp_path: Pat
     assert site.commit("bob", message="review\n\nEndorse-Input: ./app/") == {}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "later", [{"roles": ROLES | {"admin": ["adm"]}}, {"threshold": 2}], ids=["role withdrawn", "threshold raised"]
 )

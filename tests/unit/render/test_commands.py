@@ -79,6 +79,7 @@ def test_render_prints_the_objects_of_the_work_tree_or_a_commit(
     assert 'value: "y"' in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_check_validates_the_output_in_place_of_the_input(
     repo: RepoBuilder, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -139,6 +140,7 @@ async def test_a_pull_request_lists_the_rendered_objects_that_it_changes(pulls: 
     assert "new-map" in format_comment(report, head=head, base_branch="main")
 
 
+@pytest.mark.slow
 def test_a_pull_request_gets_the_programs_message_and_fetches_nothing(pulls: CheckHarness, tmp_path: Path) -> None:
     def list_findings(files: dict[str, str], **members: Any) -> list[tuple[str, str]]:
         head = pulls.head(files, signer=pulls.team["ann"])

@@ -194,6 +194,7 @@ def test_hooks_are_held_or_left_out_and_excluded_objects_are_hidden(checkout: Ch
     assert (get_values(skipped), skipped.problems) == ({"plain": "1"}, ())
 
 
+@pytest.mark.slow
 def test_random_objects_are_held_or_created_once_and_lookup_finds_nothing(checkout: Checkout) -> None:
     templates = {
         "a.yaml": template("random", "randAlphaNum 32"),

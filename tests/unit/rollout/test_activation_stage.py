@@ -284,6 +284,7 @@ async def test_prepared_devices_are_activated_one_after_the_other() -> None:
     assert all("-activate-" in item["leafName"] for item in harness.status["targets"])
 
 
+@pytest.mark.slow
 async def test_a_cancelled_preparation_is_given_up_upgrade_by_upgrade_and_nothing_is_deleted() -> None:
     harness = RolloutSimulation(strategy="PrepareOnly", decides=True)
     while harness.status.get("phase") != "Succeeded":

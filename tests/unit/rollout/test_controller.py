@@ -258,6 +258,7 @@ def test_guarantee_09_of_a_source_secret_only_what_it_allows_is_taken() -> None:
     with_rollout_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_source_secret_that_was_made_again_ends_a_rollout_that_runs() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()

@@ -102,6 +102,7 @@ async def test_an_activation_that_failed_and_is_settled_frees_its_device() -> No
     await assert_free(harness, "edge-1")
 
 
+@pytest.mark.slow
 async def test_a_rollout_that_has_activated_stays_a_success_under_a_later_policy() -> None:
     harness = await prepared()
     await harness.finish()
@@ -131,6 +132,7 @@ async def test_the_receipt_of_a_device_that_was_replaced_holds_no_deletion_up() 
     await until(harness, lambda: harness.rollout is None)
 
 
+@pytest.mark.slow
 async def test_explain_follows_an_activation_from_its_window_to_its_upgrade() -> None:
     harness = await prepared()
     for reason in ("ActivationWindowNotOpen", "HealthyPostMutationSoak"):

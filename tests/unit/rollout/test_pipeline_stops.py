@@ -43,6 +43,7 @@ def halted(rollout: PipelineHarness) -> None:
     rollout.approval = GitBlock(message="the accepted commit itself is now rejected", halted=True)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stop", [another_policy, revoked_approver, paused, halted], ids=lambda stop: stop.__name__)
 async def test_claimed_work_of_a_stopped_rollout_is_settled(
     campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]
@@ -318,6 +319,7 @@ async def test_a_resume_without_a_commit_is_named(campaign: PipelineHarness) -> 
     assert "control revision 2 has no effect" in campaign.status["message"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("stop", [another_policy, revoked_approver, paused, halted], ids=lambda stop: stop.__name__)
 async def test_nothing_that_comes_later_hides_a_failure(
     campaign: PipelineHarness, stop: Callable[[PipelineHarness], None]

@@ -239,6 +239,7 @@ async def inventory(harness: SchedulingHarness, *names: str) -> None:
     await harness.source(REGION, ZONE, configMap=arm)
 
 
+@pytest.mark.slow
 def test_a_node_gets_its_profile_in_one_write_however_long_the_first_reconcile_of_its_source_takes() -> None:
     async def scenario(harness: SchedulingHarness) -> None:
         names = [f"n{number:02d}" for number in range(40)]

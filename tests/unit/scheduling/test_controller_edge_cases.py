@@ -1,5 +1,7 @@
 """Edge cases of the controller: leftover objects, terminating objects and changed settings."""
 
+import pytest
+
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.scheduling.profiles.plan import profile_name
 from tests.support.scheduling.harness import (
@@ -170,6 +172,7 @@ def test_a_source_with_an_unusable_spec_keeps_the_profiles_until_it_is_mended() 
     with_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_source_with_an_unusable_spec_keeps_no_profile_once_its_last_revision_is_over() -> None:
     """An hour after its last success it no longer applies, so another source for the same Nodes does."""
 

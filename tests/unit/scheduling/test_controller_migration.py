@@ -373,6 +373,7 @@ def a_source(name: str, selector: Tree) -> Tree:
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["consent", "window"])
 def test_a_drain_that_evicts_waits_for_its_approval(how: str) -> None:
     async def scenario(harness: SchedulingHarness) -> None:

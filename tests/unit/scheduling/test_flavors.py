@@ -302,6 +302,7 @@ NODES = st.dictionaries(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(NODES, st.booleans())
 def test_flavors_of_one_kind_are_disjoint_and_hold_what_their_nodes_have(nodes, mixed):

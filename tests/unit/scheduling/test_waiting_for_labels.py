@@ -14,6 +14,7 @@ from tests.support.scheduling.harness import (
 )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("skew_s", [0.0, -3600.0, 3600.0], ids=["right", "an hour behind", "an hour ahead"])
 def test_labels_that_are_published_while_nfd_is_down_are_waited_for_a_minute_and_then_reported(skew_s: float) -> None:
     """The manager's wall clock does not matter, because write times come from the server."""

@@ -178,6 +178,7 @@ async def lab(tmp_path: Path, team: Team) -> AsyncIterator[Lab]:
         await made.end()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_rewritten", [False, True], ids=["a root in the history", "a root for a rewrite"])
 async def test_X01_no_force_push_takes_a_revocation_back_after_a_new_root(lab: Lab, is_rewritten: bool) -> None:
     if is_rewritten:
@@ -316,6 +317,7 @@ async def test_a_clone_whose_source_went_while_no_manager_ran_is_removed(lab: La
     await until(is_gone, what="the copy is removed")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("then", ["nothing", "a push", "a restart"])
 async def test_G17_a_clone_that_lost_a_pack_is_fetched_again_once(lab: Lab, then: str) -> None:
     (old,) = lab.generations

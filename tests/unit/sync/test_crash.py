@@ -127,6 +127,7 @@ async def test_S22_lost_replies_conflicts_and_failures_of_the_server_change_noth
         assert await harness(site) == EXPECTED
 
 
+@pytest.mark.slow
 async def test_H17_a_store_restored_from_a_backup_is_brought_up_to_date_and_nothing_is_pruned(tmp_path: Path) -> None:
     async with FakeApiServer() as server, fake_bench(server, tmp_path) as site:
         site.push(site.config_maps(30))

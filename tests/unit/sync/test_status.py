@@ -113,6 +113,7 @@ def test_the_generation_is_observed_when_ready_has_an_answer() -> None:
     assert status(SyncOutcome(revision=COMMIT), previous={"observedGeneration": 3})["observedGeneration"] == 3
 
 
+@pytest.mark.slow
 def test_R14_lists_and_messages_are_cut_and_say_how_many_there_are() -> None:
     many = [
         HeldObject(ObjectId("", "ConfigMap", "lab", f"n{number:03}"), ErrorCode.APPLY_REFUSED, "x" * 5000)

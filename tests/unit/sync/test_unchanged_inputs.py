@@ -53,6 +53,7 @@ async def test_only_the_sync_of_the_changed_directory_loads_applies_and_emits(tm
             assert live["data"] == {"value": "2"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("spec", "runs"),
     [({}, 0), ({"drift": "Report"}, 0), ({"wait": True}, 1)],

@@ -36,6 +36,7 @@ def is_gone(pid: int) -> bool:
     return False
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "status"),
     [("pass", 0), ("import sys; sys.exit(3)", 3), ("import os, signal; os.kill(os.getpid(), signal.SIGKILL)", 137)],
@@ -46,6 +47,7 @@ def test_the_exit_code_is_the_commands(tmp_path: Path, code: str, status: int) -
     assert process.returncode == status
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("code", [WAIT, DEAF], ids=["plain", "deaf"])
 @pytest.mark.parametrize(("number", "status"), [(signal.SIGINT, 130), (signal.SIGTERM, 143)])
 def test_a_signal_ends_the_command_and_the_build_quietly(

@@ -20,6 +20,7 @@ def test_a_changed_a_missing_and_a_superfluous_file_are_stale(tmp_path: Path) ->
     assert differences(tmp_path / "a", tmp_path / "b") == ["changed.py", "missing.py", "superfluous.py"]
 
 
+@pytest.mark.slow  # needs Go
 def test_a_module_with_another_checksum_is_refused(monkeypatch: pytest.MonkeyPatch) -> None:
     def answer(*_: object, **__: object) -> subprocess.CompletedProcess[bytes]:
         return subprocess.CompletedProcess([], 0, json.dumps({"Sum": "h1:other", "Dir": "/nowhere"}).encode())

@@ -65,6 +65,7 @@ def test_a_python_that_is_too_old_is_named_with_its_version(programs: Path) -> N
     assert "python3 is Python 3.10.4; 3.11 or newer is needed" in done.stderr
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_named", [True, False])
 def test_the_distributions_build_of_the_same_python_is_taken_unless_one_is_named(
     tmp_path: Path, is_named: bool

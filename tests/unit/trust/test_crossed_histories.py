@@ -56,6 +56,7 @@ def test_a_proposer_may_merge_its_own_merges_for_as_long_as_it_likes(
     assert (verdict.verdict, verdict.accepted, verdict.judged) == ("Accepted", tip, LONGER_THAN_ANY_STACK + 2)
 
 
+@pytest.mark.slow
 def test_merges_by_a_proposer_count_for_nothing_without_a_person_above_them(
     crossed: TrustScenario, keys: dict[str, SoftKey]
 ) -> None:

@@ -55,6 +55,7 @@ def test_changed_missing_and_obsolete_files_are_detected_and_fixed(tmp_path: Pat
     assert generate.find_stale_files(tmp_path) == ()
 
 
+@pytest.mark.slow
 def test_two_runs_give_the_same_bytes():
     assert generate.render_files() == generate.render_files()
 

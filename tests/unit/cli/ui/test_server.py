@@ -155,6 +155,7 @@ async def test_a_configuration_without_a_device_has_a_page_without_its_pending_a
     assert "confirms-the-commit" not in page
 
 
+@pytest.mark.slow
 async def test_a_large_sync_reads_only_the_objects_of_one_page(view):
     await view.add(resources.SYNC, a_sync())
     for shard, count in enumerate((PAGE_SIZE, 2)):
@@ -169,6 +170,7 @@ async def test_a_large_sync_reads_only_the_objects_of_one_page(view):
         assert (await view.read(f"syncs/team-a/fabric?{query}")).count('data-label="Object"') == rows
 
 
+@pytest.mark.slow
 async def test_health_follows_the_checks_of_the_sync_and_the_permissions_of_the_user(view):
     check = {"kind": "ConfigMap", "failed": "object.data.state == 'broken'", "current": "true"}
     await view.add(resources.SYNC, a_sync(healthChecks=[check]))

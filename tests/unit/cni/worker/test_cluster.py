@@ -279,6 +279,7 @@ async def test_a_claim_whose_request_is_gone_gets_a_receipt(run: Running) -> Non
     assert run.harness.machines["cp-1"].applies == 0
 
 
+@pytest.mark.slow
 async def test_the_service_is_shown_only_while_its_question_stands(run: Running) -> None:
     run.harness.operation(LOOK, PROBE)
     await run.advance(25)

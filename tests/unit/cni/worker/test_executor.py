@@ -375,6 +375,7 @@ class TestRemoval:
         assert receipt["result"] == "Unknown"
         assert all(harness.there(path_of(obj)) for obj in OURS)
 
+    @pytest.mark.slow
     @pytest.mark.parametrize("deleted", [0, 1, 2, 4])
     async def test_what_a_killed_worker_removed_is_listed_and_what_it_left_is_not(
         self, harness: WorkerHarness, deleted: int

@@ -84,6 +84,7 @@ def test_the_services_keep_their_names_on_the_wire() -> None:
     }
 
 
+@pytest.mark.slow
 def test_the_stubs_live_in_one_process_with_those_of_talos_and_with_pygithub() -> None:
     program = (
         "from gitops_ctl.netpb.gnoi.system import system_pb2_grpc\n"

@@ -65,6 +65,7 @@ def holds(journal: ClaimJournal, told: list) -> None:
         assert key in last_records(told) or result.step is JournalStep.INTENT
 
 
+@pytest.mark.slow
 def test_a_crash_at_every_operation_loses_no_record_that_was_told(tmp_path):
     operations = length_of_a_life(tmp_path / "whole")
     assert operations > 40
@@ -80,6 +81,7 @@ def test_a_crash_at_every_operation_loses_no_record_that_was_told(tmp_path):
             result.close()
 
 
+@pytest.mark.slow
 def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
     journal = open_journal(tmp_path / "whole")
     told: list = []
@@ -105,6 +107,7 @@ def test_a_journal_that_is_torn_at_any_byte_is_a_beginning_of_itself(tmp_path):
         result.close()
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(
     st.lists(

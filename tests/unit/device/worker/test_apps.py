@@ -221,6 +221,7 @@ def test_a_locked_datastore_only_delays_the_pod(hosting):
     hosting(scenario, candidate=True)
 
 
+@pytest.mark.slow
 def test_a_pod_that_is_deleted_during_its_install_is_not_clean_before_the_install_ends(hosting):
     async def scenario(host):
         await host.create()
@@ -294,6 +295,7 @@ def test_unsaved_changes_of_someone_else_are_not_saved(hosting):
     hosting(scenario, startupConfig="<saved/>")
 
 
+@pytest.mark.slow
 def test_an_application_that_stops_is_started_again(hosting):
     async def scenario(host):
         await host.start()
@@ -306,6 +308,7 @@ def test_an_application_that_stops_is_started_again(hosting):
     hosting(scenario)
 
 
+@pytest.mark.slow
 def test_the_application_of_a_pod_that_was_deleted_by_force_is_removed(hosting):
     async def scenario(host):
         await host.create(metadata={"finalizers": []})
@@ -371,6 +374,7 @@ def test_a_refused_pod_says_why_and_reaches_no_device(hosting):
     hosting(scenario)
 
 
+@pytest.mark.slow
 def test_opting_out_removes_the_applications_and_then_the_permissions(hosting):
     async def scenario(host):
         await host.start()

@@ -154,6 +154,7 @@ def test_a_call_that_a_version_does_not_have_shows_before_anybody_approves_and_i
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("strategy", "result"), [("PrepareOnly", "Failed"), ("Reload", "Passed")])
 def test_a_device_that_runs_the_target_fails_a_preparation_only_and_says_how_to_leave_it_out(
     tmp_path: Path, strategy: str, result: str
@@ -197,6 +198,7 @@ def test_an_unsaved_configuration_blocks_or_warns_as_the_option_says(tmp_path: P
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_it_is_made_again_when_the_device_or_a_secret_changes_and_after_the_interval(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         planes.intervals = DeviceWorkerIntervals(preflight_s=400)

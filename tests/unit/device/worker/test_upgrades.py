@@ -228,6 +228,7 @@ def test_the_lease_of_an_upgrade_that_went_before_its_worker_saw_the_end_is_let_
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_a_lost_journal_is_reported_under_its_old_id_while_an_upgrade_is_open(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await a_worker_that_ended_in_an_upgrade(planes)
@@ -238,6 +239,7 @@ def test_a_lost_journal_is_reported_under_its_old_id_while_an_upgrade_is_open(tm
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_a_device_that_is_being_upgraded_and_has_no_report_is_not_given_to_a_new_journal(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await a_worker_that_ended_in_an_upgrade(planes)
@@ -282,6 +284,7 @@ def test_a_new_journal_begins_only_once_the_device_was_seen_quiet(tmp_path: Path
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "admission", [{"state": "Settled"}, {"state": "Revoked", "revocationReason": "CampaignTargetFailed"}], ids=str
 )
@@ -297,6 +300,7 @@ def test_an_upgrade_that_never_began_keeps_no_new_journal_from_its_device(tmp_pa
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("plane", ["node", "network"])
 def test_no_worker_logs_in_to_a_retired_device(tmp_path: Path, plane: str) -> None:
     async def scenario(planes: WorkerHarness) -> None:

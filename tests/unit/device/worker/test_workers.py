@@ -46,6 +46,7 @@ def test_both_workers_together_make_a_new_device_ready(tmp_path: Path) -> None:
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("answer", ["", "a webhook denied the request"], ids=["let in", "refused by another"])
 def test_no_node_is_written_until_the_policy_keeps_the_worker_from_its_labels(tmp_path: Path, answer: str) -> None:
     async def scenario(planes: WorkerHarness) -> None:
@@ -106,6 +107,7 @@ def test_under_a_strict_policy_a_device_stays_fresh_all_the_time(tmp_path: Path)
     in_planes(tmp_path, scenario)
 
 
+@pytest.mark.slow
 def test_no_object_of_the_cluster_shows_a_password(tmp_path: Path) -> None:
     async def scenario(planes: WorkerHarness) -> None:
         await planes.switch()

@@ -190,6 +190,7 @@ def test_a_bare_repository_has_no_changed_files_and_says_so(tmp_path, checkout, 
     assert "is not in a Git checkout" in capsys.readouterr().err
 
 
+@pytest.mark.slow
 def test_policies_see_the_accepted_version(checkout, capsys):
     policy = (
         "apiVersion: admissionregistration.k8s.io/v1\nkind: ValidatingAdmissionPolicy\nmetadata: {name: only-up}\nspec:\n"
@@ -251,6 +252,7 @@ def modules_of_a_run():
     return set(done.stderr.split())
 
 
+@pytest.mark.slow
 def test_a_run_that_checks_a_file_imports_only_what_this_file_needs(checkout):
     heavy = {"cel_expr_python", "pygit2", "pydantic", "rich", "cryptography", "concurrent.futures.process", "asyncio"}
     loaded = modules_of_a_run()

@@ -177,6 +177,7 @@ def test_the_fast_way_finds_what_the_plain_way_finds(checkout):
     assert checkout.check().problems == plain
 
 
+@pytest.mark.slow
 def test_policies_and_the_accepted_version_are_part_of_what_is_known(checkout):
     policy = checkout.root.parent / "policy.yaml"
     text = (

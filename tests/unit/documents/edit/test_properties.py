@@ -146,6 +146,7 @@ def text_form_of_plain(old: bytes, document: int, at: tuple[str | int, ...], aft
     return trees
 
 
+@pytest.mark.slow
 @RUNS
 @given(yaml_texts(), st.data())
 def test_a_removed_key_is_the_only_difference(text, data):
@@ -172,6 +173,7 @@ def test_a_removed_key_is_the_only_difference(text, data):
             pytest.fail(f"{line!r} is new")
 
 
+@pytest.mark.slow
 @RUNS
 @given(yaml_texts(), st.data())
 def test_text_inside_text_changes_like_text_outside(text, data):

@@ -227,6 +227,7 @@ ACTIONS = st.tuples(
 )
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @settings(max_examples=examples(60), deadline=None)
 @given(

@@ -109,6 +109,7 @@ async def test_the_go_of_a_builder_that_is_killed_dies_with_it_and_frees_the_loc
     assert go.built == ["etcd", "etcd"]
 
 
+@pytest.mark.slow
 async def test_a_second_builder_waits_shows_what_the_first_does_and_builds_nothing(go: FakeGo) -> None:
     go.hold.touch()
     first = asyncio.create_task(ProgramBuilder(progress=Shown()).ensure_programs((ETCD,)))
@@ -121,6 +122,7 @@ async def test_a_second_builder_waits_shows_what_the_first_does_and_builds_nothi
     assert go.built == ["etcd"]
 
 
+@pytest.mark.slow
 async def test_who_waits_goes_on_when_its_own_programs_are_there_while_the_other_builds_more(go: FakeGo) -> None:
     go.hold.touch()
     first = asyncio.create_task(ProgramBuilder(progress=Shown()).ensure_programs((ETCD, KWOK)))

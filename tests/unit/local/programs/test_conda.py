@@ -89,6 +89,7 @@ def list_files(directory):
     return sorted(str(path.relative_to(directory)) for path in directory.rglob("*") if not path.is_dir())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("filename", ["tool-1-0.conda", "tool-1-0.tar.bz2"])
 async def test_concurrent_installs_download_once_and_take_only_the_wanted_files(channel, filename):
     package = channel.publish(filename, ["bin/tool", "bin/tool-extra"])
@@ -129,6 +130,7 @@ async def test_an_archive_with_another_hash_is_removed_and_never_leads_to_a_buil
     assert list_files(get_programs_cache()) == []
 
 
+@pytest.mark.slow
 async def test_the_login_of_a_mirror_is_sent_and_not_shown(channel, monkeypatch):
     monkeypatch.setenv(MIRROR_VARIABLE, channel.url.replace("//", "//reader:s3cret@") + "/t/s3cret")
     with pytest.raises(Unavailable, match="404") as caught:
@@ -203,6 +205,7 @@ async def test_existing_data_keeps_the_etcd_that_wrote_it(channel, go, tmp_path)
         await binaries.find_binaries(progress=QUIET, directory=directory)
 
 
+@pytest.mark.slow
 async def test_go_is_downloaded_when_the_installed_one_is_too_old(channel, go, monkeypatch):
     package = channel.publish("go-1-0.conda", ["go/bin/go"], members=("go",))
     monkeypatch.setattr(golang, "GO_PACKAGE", package)

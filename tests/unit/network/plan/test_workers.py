@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta
 
 import hypothesis.strategies as st
 import kubernetes_validate
+import pytest
 from hypothesis import given
 
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
@@ -83,6 +84,7 @@ def test_the_pod_is_valid_confined_and_gets_secrets_only_as_live_mounts():
         assert word not in json.dumps([container, objects[BOOTSTRAP]])
 
 
+@pytest.mark.slow
 @given(STATES, st.booleans())
 def test_any_state_converges_without_a_write_to_a_foreign_object(states, may_mutate):
     desired = manifests(replace(CONFIG, applies=may_mutate))

@@ -78,6 +78,7 @@ async def test_a_read_is_tried_a_bounded_number_of_times(endpoint: Endpoint, fau
     assert endpoint.list_paths().count("/version") == tries
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["POST", "PUT", "DELETE"])
 async def test_a_write_is_sent_once_and_says_whether_it_may_have_taken_effect(endpoint: Endpoint, method: str) -> None:
     client = endpoint.connect()

@@ -2,6 +2,8 @@
 
 from typing import Any
 
+import pytest
+
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.gitops.proposal import Proposal
 from gitops_ctl.forge.file_edits import apply_edits, parse_edits
@@ -39,6 +41,7 @@ def merged(harness: RolloutHarness, obj: Any) -> bytes:
     return result.files[FILE][1]
 
 
+@pytest.mark.slow
 def test_a_plan_is_put_before_its_approvers_and_the_proposal_goes_with_the_approval() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         await harness.start()
@@ -70,6 +73,7 @@ def test_a_plan_is_put_before_its_approvers_and_the_proposal_goes_with_the_appro
     with_rollout_harness(scenario)
 
 
+@pytest.mark.slow
 def test_a_missing_preflight_is_waited_for_one_interval_and_no_longer() -> None:
     async def scenario(harness: RolloutHarness) -> None:
         harness.intervals = RolloutIntervals(resync_s=86400.0, preflight_s=300.0)

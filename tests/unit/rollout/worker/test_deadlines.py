@@ -66,6 +66,7 @@ async def test_a_binding_that_fails_after_the_install_ends_the_upgrade(build):
     assert_released(harness, "ClaimNotAllowed", ["Install"])
 
 
+@pytest.mark.slow
 async def test_a_journal_that_cannot_be_written_ends_the_upgrade(build, monkeypatch):
     harness = build()
     await harness.grant()

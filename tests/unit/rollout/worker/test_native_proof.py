@@ -24,6 +24,7 @@ def outcome(harness):
     return harness.status["phase"], harness.status["failureReason"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("offset_s", [0, 86400 * 400, -86400 * 400])
 async def test_the_clock_of_the_device_may_be_any(build, offset_s):
     harness = build(clockOffsetS=offset_s)
@@ -50,6 +51,7 @@ async def test_a_listed_package_without_its_own_add_is_no_proof(build, member):
     assert harness.mutations() == ["Install"]
 
 
+@pytest.mark.slow
 async def test_what_was_not_proven_in_time_is_proven_when_the_history_can_be_read(build):
     harness = build()
     harness.switch.order("drop", on="Install:stored")
@@ -71,6 +73,7 @@ async def test_what_was_not_proven_in_time_is_proven_when_the_history_can_be_rea
     assert harness.condition("DeviceMutationSettled")["status"] == "True"
 
 
+@pytest.mark.slow
 async def test_one_add_does_not_prove_the_installs_of_two_supervisors(build):
     harness = build(layout="individual")
     with harness.switch.change() as device:

@@ -89,6 +89,7 @@ async def test_an_install_on_the_standby_whose_response_is_lost_is_proven_by_wha
     ]
 
 
+@pytest.mark.slow
 async def test_a_target_that_is_there_without_all_bytes_sent_proves_nothing(build):
     harness = build()
     harness.switch.order("store", on="Install:content", version=NEW)
@@ -102,6 +103,7 @@ async def test_a_target_that_is_there_without_all_bytes_sent_proves_nothing(buil
     assert_settled(harness)
 
 
+@pytest.mark.slow
 async def test_an_interrupted_install_is_observed_while_the_switch_is_busy_and_stays_unresolved_at_the_deadline(build):
     harness = build()
 
@@ -209,6 +211,7 @@ async def test_an_image_with_another_digest_is_not_downloaded_again(build):
     assert harness.downloads == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("layout", ["whole", "individual"])
 async def test_two_supervisors_are_upgraded_in_the_order_that_the_switch_asks_for(build, layout):
     harness = build(layout=layout)
@@ -288,6 +291,7 @@ async def test_a_reboot_that_never_returns_times_out_unresolved_and_is_settled_w
     assert_settled(harness)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["message", "silent"])
 async def test_a_switch_that_goes_back_automatically_is_rolled_back_without_a_request(build, how):
     harness = build(failing=[NEW], bootFails=how)
@@ -297,6 +301,7 @@ async def test_a_switch_that_goes_back_automatically_is_rolled_back_without_a_re
     assert_settled(harness)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("effect", ["drop-before", "drop-after"])
 async def test_D06_a_lost_reply_to_the_commit_is_settled_by_looking(build, effect):
     harness = build()
@@ -319,6 +324,7 @@ async def test_a_commit_that_takes_its_time_is_waited_for(build):
     assert status["installCommit"]["observedAt"] > status["installCommit"]["requestedAt"]
 
 
+@pytest.mark.slow
 async def test_a_refused_commit_is_not_sent_again(build):
     harness = build()
     harness.switch.fault("error", on="install-commit", errors=[{"tag": "operation-failed", "message": "no"}])

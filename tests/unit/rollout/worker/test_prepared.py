@@ -210,6 +210,7 @@ def test_the_activation_of_a_prepared_upgrade_passes_it():
     assert find_queue_head((a_leaf("a", created=0, phase="Prepared"), asking), asking) == "b"
 
 
+@pytest.mark.slow
 async def test_a_switch_that_hangs_delays_no_other(build):
     harness = build(count=2)
     await harness.grant("edge-1")

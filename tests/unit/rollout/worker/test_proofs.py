@@ -384,6 +384,7 @@ async def test_a_paused_rollout_says_that_it_holds_the_rollback(build):
     assert harness.mutations() == ["Install", "Activate"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("window_s", "pause_s", "goes_back"),
     [(120, 600, True), (7200, 3600, True), (120, 3600, False)],

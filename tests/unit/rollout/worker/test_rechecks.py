@@ -163,6 +163,7 @@ def resume(harness):
     harness.set_upgrade("status", "managerControl", "pause", to=False)
 
 
+@pytest.mark.slow
 async def test_the_active_supervisor_is_not_reloaded_after_the_standby_fell_back(build):
     harness = await paused_between_supervisors(build)
     with harness.switch.change() as device:

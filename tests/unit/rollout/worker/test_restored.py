@@ -72,6 +72,7 @@ async def test_no_rollback_to_a_version_that_only_the_backup_takes_for_the_one_f
     assert harness.status["phase"] == "Succeeded"
 
 
+@pytest.mark.slow
 async def test_a_rollback_to_a_version_that_is_not_known_any_more_is_waited_for_and_says_so(build):
     harness = build(bootsInstead={NEW: ODD})
     await restored_after(harness, await backed_up(harness), "Activate", count=2)

@@ -139,6 +139,7 @@ def test_a_template_that_the_server_refuses_removes_no_running_replica():
     with_harness(scenario)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "changes", "expected"),
     [

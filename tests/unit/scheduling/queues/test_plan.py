@@ -389,6 +389,7 @@ NODES = st.dictionaries(
 POOLS = st.sampled_from([POOL, GPU_POOL, {ACCELERATABLE: "true"}, {ACCELERATABLE: "false"}])
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(NODES, POOLS)
 def test_quotas_add_up_to_the_nodes_and_no_node_is_given_out_twice(nodes, pool):
@@ -413,6 +414,7 @@ def test_quotas_add_up_to_the_nodes_and_no_node_is_given_out_twice(nodes, pool):
     assert len(result.groups) <= 1
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(NODES, st.randoms())
 def test_the_order_of_the_world_changes_no_plan(nodes, random):

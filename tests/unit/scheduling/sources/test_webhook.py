@@ -143,6 +143,7 @@ async def test_what_cannot_be_unpacked_is_a_failure(encoding, data, said, servic
     assert said in await detail(service, authority)
 
 
+@pytest.mark.slow
 async def test_the_limit_holds_for_the_unpacked_answer_and_so_does_memory(service, authority):
     service.next = answer(gzip.compress(b"\0" * (64 * MAX_BYTES)), headers="Content-Encoding: gzip\r\n")
     tracemalloc.start()

@@ -273,6 +273,7 @@ async def test_what_a_source_reads_enqueues_it_and_nothing_else_does(bench):
         assert sources_for_reference(trees, SourceReference(kind, NAMESPACE, name)) == woken
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("bad", ["an unknown node", "another standard zone"])
 async def test_invalid_content_keeps_the_last_revision_until_it_expires(bad, bench, service):
     levels = (STANDARD_ZONE, REGION)

@@ -139,6 +139,7 @@ async def stack() -> AsyncIterator[AsyncExitStack]:
         yield made
 
 
+@pytest.mark.slow
 async def test_a_forge_that_hangs_delays_no_source(tmp_path: Path, stack: AsyncExitStack) -> None:
     forge = Hanging()
     lab = await running(tmp_path, forge, stack)

@@ -204,6 +204,7 @@ async def test_a_stop_policy_that_moves_is_no_drift_and_a_wish_that_changes_move
     assert obj["metadata"]["annotations"][WANTED] == "Hold"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "spec",
     [{"cohortName": "all"}, {"admissionChecksStrategy": {}}, {"resourceGroups": []}],

@@ -78,6 +78,7 @@ async def test_a_change_without_consent_is_held_with_the_line_that_is_missing_an
     assert (await site.condition())["reason"] == "ObjectsHeld"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("left_over", ["enabled", "disabled"])
 async def test_a_consent_to_another_mode_is_none_and_is_named(site: SyncHarness, left_over: str):
     site.consent(identity(site), ANNOTATION_CONFIRM_SWITCH)
@@ -185,6 +186,7 @@ async def test_a_second_change_while_a_switch_runs_is_held_and_the_message_says_
     assert await mode(site) == "replaced"
 
 
+@pytest.mark.slow
 async def test_other_fields_get_through_once_the_running_target_is_named_again(switching: SyncHarness):
     site = switching
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled", operation={"resume": 1})})
@@ -195,6 +197,7 @@ async def test_other_fields_get_through_once_the_running_target_is_named_again(s
     assert (await live(site))["spec"]["cni"]["operation"]["resume"] == 1
 
 
+@pytest.mark.slow
 async def test_the_change_goes_on_by_itself_when_the_lock_is_free(switching: SyncHarness):
     site = switching
     site.push({"north.yaml": cluster(site, "enabled", consent="enabled")})

@@ -37,6 +37,7 @@ async def test_the_name_and_the_time_of_the_introducer_are_sent(site: SyncHarnes
     assert obj["metadata"]["annotations"]["gitops-ctl.dev/introduced-by"] == "plan=network-author"
 
 
+@pytest.mark.slow
 async def test_a_written_name_of_somebody_else_holds_the_object_and_no_other(site: SyncHarness):
     site.push({"spring.yaml": rollout(site, plan=bare_plan(requestedBy=APPROVER)), **site.config_maps(1)})
     (held,) = await site.until_held("IdentityMismatch")
@@ -85,6 +86,7 @@ async def what_diff_says(site: SyncHarness) -> DiffItem:
     return item
 
 
+@pytest.mark.slow
 async def test_diff_shows_no_difference_in_names_that_a_sync_fills_in(site: SyncHarness):
     site.push({"spring.yaml": rollout(site, control={"revision": 0})})
     await site.until_ready()

@@ -45,6 +45,7 @@ async def control(site: SyncHarness) -> Any:
     return (await live(site))["spec"].get("control")
 
 
+@pytest.mark.slow
 async def test_an_emergency_stop_is_not_put_back_and_another_commit_does_not_undo_it(site: SyncHarness):
     await begun(site)
     await stop(site, 1)
@@ -55,6 +56,7 @@ async def test_an_emergency_stop_is_not_put_back_and_another_commit_does_not_und
     assert (result["revision"], result["pause"], result["requestedBy"]) == (1, True, "on-call")
 
 
+@pytest.mark.slow
 async def test_a_stop_is_brought_back_to_git_and_ended_there(site: SyncHarness):
     await begun(site)
     await stop(site, 1)

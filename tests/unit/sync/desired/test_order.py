@@ -80,6 +80,7 @@ def test_a_cycle_holds_its_members_by_name_and_those_that_wait_for_it() -> None:
     assert not state.complete
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("many", [1200, pytest.param(4000, marks=pytest.mark.soak)])
 def test_thousands_of_objects_in_a_cycle_or_in_a_chain_are_ordered_at_once(many: int) -> None:
     """Either is longer than Python lets a recursion be."""

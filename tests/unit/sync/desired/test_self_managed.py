@@ -129,6 +129,7 @@ async def test_guarantee_02_an_edit_of_a_sync_with_kubectl_deletes_nothing(
     assert "document" in (await site.condition(name))["message"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("slip", ["  intervall: 5m\n", "  x: [\n"])
 async def test_a_sync_whose_document_cannot_be_read_prunes_nothing(site: SyncHarness, slip: str) -> None:
     await both_from_git(site)
@@ -146,6 +147,7 @@ async def test_a_sync_whose_document_moves_out_of_its_folder_does_not_prune_itse
     assert "missing, moved or unreadable" in (await site.condition("a"))["message"]
 
 
+@pytest.mark.slow
 async def test_guarantee_02_a_deletion_policy_set_with_kubectl_deletes_nothing(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push(sync("b", prune={"allowEmpty": True}))
@@ -188,6 +190,7 @@ async def test_no_sync_waits_for_one_that_depends_on_it(site: SyncHarness) -> No
     assert stored["spec"]["targetNamespace"] == "lab"
 
 
+@pytest.mark.slow
 async def test_no_sync_waits_for_one_that_only_reports_drift(site: SyncHarness) -> None:
     await both_from_git(site)
     site.push({**sync("a", drift="Report"), **sync("b", targetNamespace="lab")})

@@ -72,6 +72,7 @@ async def test_what_an_ending_sync_leaves_for_a_doubt_is_told(site: SyncHarness)
     assert [note for _, reason, note in site.events if reason == "ObjectsLeft" and "/x" in note]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("word", [{"apply": "Ignore"}, {"prune": "disabled"}])
 async def test_what_git_said_while_no_manager_ran_holds_for_the_end_of_a_sync(
     site: SyncHarness, word: dict[str, str]

@@ -199,6 +199,7 @@ def plain(first: int, last: int, *, recreate: bool = False) -> str:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("merger", ["adm", "forge"])
 @pytest.mark.parametrize(("giver", "counts"), [("bob", False), ("ann", True)])
 def test_a_spec_that_a_clean_merge_made_has_the_authors_of_both_sides(

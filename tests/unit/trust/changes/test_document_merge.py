@@ -51,6 +51,7 @@ def test_X16_two_halves_of_a_reserved_kind_do_not_merge_into_it(
     assert (refused.commit, refused.reason) == (merge, "PathNotAuthorised")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("merger", ["ann", "adm", "forge"])
 def test_X16_an_approval_below_a_decoy_does_not_become_that_of_the_rollout(
     scenario: TrustScenario, team: Team, merger: str
@@ -74,6 +75,7 @@ def test_a_plan_that_is_half_of_each_side_is_the_mergers_own(
     assert scenario.verify().verdict == verdict
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "form",
     [

@@ -218,6 +218,7 @@ def test_a_weak_openpgp_key_is_rejected(team: Team, gpg_home: GpgHome) -> None:
     assert "has 2048 bits; at least 3072" in refused(_with_people(team, person("bob", entry)))
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(st.data())
 def test_any_broken_certificate_is_one_finding_and_never_another_error(data: st.DataObject) -> None:
@@ -280,6 +281,7 @@ PATTERNS = st.lists(st.sampled_from(["a", "b", "ab", "*", "a*", "?", "**"]), min
 PATHS = st.lists(st.sampled_from(["a", "b", "ab", "abc"]), min_size=1, max_size=4).map("/".join)
 
 
+@pytest.mark.slow
 @pytest.mark.property
 @given(st.lists(st.tuples(st.lists(PATTERNS, min_size=1, max_size=3), st.booleans()), max_size=8), PATHS)
 def test_the_first_rule_that_matches_is_found_by_directories_as_by_asking_each(

@@ -37,6 +37,7 @@ def list_files(scenario: TrustScenario) -> set[str]:
     return set(scenario.repo.git("ls-files", "clusters").split())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("is_named", [True, False])
 def test_revert_keeps_the_later_good_commits_and_drops_every_rejected_one(scenario, team, recover, is_named) -> None:
     base = scenario.repo.commit({"clusters/old.yaml": config_map("old")}, signer=team["ann"])

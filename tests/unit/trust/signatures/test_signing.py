@@ -54,6 +54,7 @@ def test_ed25519_gives_the_same_commit_for_the_same_input(tmp_path: Path):
     assert len(made) == 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("form", [("-m", "PKCS8"), ()], ids=["PKCS#8", "OpenSSH"])
 def test_a_key_under_a_passphrase_is_opened_with_the_password(tmp_path: Path, form: tuple[str, ...]):
     key = SshKey.generate(tmp_path, type="ecdsa", bits=256)
@@ -121,6 +122,7 @@ def test_a_secret_without_one_usable_key_is_one_clear_error_that_shows_none_of_i
     assert "SECRETBYTES" not in f"{error.value!r} {error.value.__cause__} {error.value.hint}"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("kind", "bits"), [("rsa", 2048), ("dsa", None)])
 def test_a_weak_key_is_rejected_because_no_policy_may_list_it(tmp_path: Path, kind: str, bits: int | None):
     try:
