@@ -37,6 +37,7 @@ def a_full_config() -> dict[str, Any]:
     verdict = {"generation": 1, "reason": "Canary", "message": "this device goes first"}
     origin = {"commit": COMMIT, "signer": "network-author"}
     entry = {"operation": "update", "pointer": "/vlan", "path": "/native/vlan", "desired": "a", "observed": "b"}
+    entry |= {"restores": True, "unverified": True}
     tree = a_config(
         metadata={"namespace": "team-a"},
         modelSource={
@@ -50,6 +51,8 @@ def a_full_config() -> dict[str, Any]:
         driftDetectInterval="30s",
         confirmTimeoutSeconds=300,
         writeStartup=False,
+        yangProfile={"release": "17.15", "platform": "C9000"},
+        acceptUnverified=["/vlan"],
         secretRefs=[{"pointer": "/system/enable_secret", "name": "enable", "key": "secret"}],
         cli=[{"name": "banner", "content": "banner motd ^hello^"}],
     )
@@ -62,6 +65,8 @@ def a_full_config() -> dict[str, Any]:
         "lastAppliedHash": DIGEST,
         "lastDeviceCheck": MOMENT,
         "deviceRelease": "17.15",
+        "devicePlatform": "C9000",
+        "rewritten": [{**entry}],
         "unsaved": True,
         "retained": ["/native/vlan"],
         "transactionMode": "ConfirmedCommit",
@@ -69,7 +74,7 @@ def a_full_config() -> dict[str, Any]:
         "drift": {"total": 1, "entries": [entry], "repairs": 1, "lastRepairAt": MOMENT, "nextRepairAt": MOMENT},
         "history": [{**an_outcome("Applied"), **origin, "trigger": "Drift", "counts": {**counts}, "reason": "Applied"}],
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
-        "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, consentsNeeded=["MassRemoval"]),
+        "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"]),
         "grant": {
             **verdict,
             **origin,
