@@ -11,7 +11,7 @@ from gitops_ctl.iosxe.mapping.tree import ConfigNode
 
 _MAX_LIST_LENGTH: Final = 224
 _MAX_LINE: Final = re.compile(r"(.{1,219})(?:,|$)")
-_ALL: Final = frozenset(range(1, MAX_VLAN + 1))
+ALL_VLANS: Final = frozenset(range(1, MAX_VLAN + 1))
 
 
 def is_trunk_vlans(schema: YangNode) -> bool:
@@ -41,13 +41,14 @@ def is_complete_list(desired: ConfigNode) -> bool:
     return any(_find(desired, name) for name in ("vlan-choices", "vlans", "none", "except"))
 
 
-def _compute_allowed(node: ConfigNode | None, base: frozenset[int] = _ALL) -> frozenset[int]:
+def compute_allowed(node: ConfigNode | None, base: frozenset[int] = ALL_VLANS) -> frozenset[int]:
+    """Return the VLANs that a trunk allows if these nodes are applied to `base`."""
     if vlans := _find_choice(node, "vlans"):
         base = frozenset(parse_vlans(vlans.value))
     elif _find_choice(node, "none"):
         base = frozenset()
     elif node is not None and is_complete_list(node):
-        base = _ALL
+        base = ALL_VLANS
     removed = [leaf.value for name in ("except", "remove") if (leaf := _find(node, name))]
     return (base | parse_vlans(_list_added(node))) - parse_vlans(removed)
 
@@ -55,8 +56,8 @@ def _compute_allowed(node: ConfigNode | None, base: frozenset[int] = _ALL) -> fr
 def allows_same_vlans(desired: ConfigNode, observed: ConfigNode | None, *, replacing: bool) -> bool:
     """Return True if merging the desired nodes, or `replacing` the observed ones with them, would not change the set of allowed VLANs."""
     try:
-        allowed = _compute_allowed(observed)
-        return _compute_allowed(desired, _ALL if replacing else allowed) == allowed
+        allowed = compute_allowed(observed)
+        return compute_allowed(desired, ALL_VLANS if replacing else allowed) == allowed
     except ValueError:
         return False
 

@@ -9,7 +9,7 @@ from msgspec.structs import replace
 from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
-from gitops_ctl.iosxe.mapping.trunk_vlans import allows_same_vlans, is_complete_list, is_trunk_vlans
+from gitops_ctl.iosxe.mapping.trunk_vlans import ALL_VLANS, allows_same_vlans, is_complete_list, is_trunk_vlans
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.iosxe.plan.changes import diff_trees, format_owned_path, list_edit_changes
 from gitops_ctl.iosxe.plan.forms import apply_forms, describe_form
@@ -19,6 +19,7 @@ from gitops_ctl.iosxe.plan.originals import collect_originals, collect_side_effe
 from gitops_ctl.iosxe.plan.overlay import Trail
 from gitops_ctl.iosxe.plan.ownership import UNKNOWN, Ownership, confirm_record, find_owned_id, hash_content, is_written
 from gitops_ctl.iosxe.plan.snmp_users import assume_users
+from gitops_ctl.iosxe.plan.trunk_changes import build_vlan_list, plan_toggled_vlans
 
 __all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "plan_remainder", "settle_ownership"]
 
@@ -100,11 +101,32 @@ class _Planner:
         if desired is not None and desired.absent:
             return _NodePlan(EditNode("remove", desired, observed), pending=owned)
         is_leaf = observed.schema.kind == "leaf"
-        return (
+        plan = (
             _plan_undeclared_leaf(observed, owned)
             if is_leaf
             else self._plan_undeclared(desired, observed, owned, trail)
         )
+        return self._undo_toggled(plan, None, observed, owned, trail) if owned and any(owned.toggled) else plan
+
+    def _undo_toggled(
+        self,
+        plan: _NodePlan,
+        desired: ConfigNode | None,
+        observed: ConfigNode | None,
+        owned: Ownership | None,
+        trail: Trail,
+    ) -> _NodePlan:
+        """Record the VLANs that the data adds to a trunk or removes from it, and undo those that have left the data."""
+        after, pending, vlans = plan_toggled_vlans(desired, observed, owned)
+        plan.owned = plan.owned and replace(plan.owned, toggled=after)
+        plan.pending = plan.pending and replace(plan.pending, toggled=pending)
+        if vlans is None or observed is None or owned is None:
+            return plan
+        if vlans == ALL_VLANS:
+            plan.edit = EditNode("remove", None, observed)
+        else:
+            plan.edit = self._plan_trunk_vlans(build_vlan_list(observed, vlans, owned.key), observed, None, trail).edit
+        return plan
 
     def _plan_trunk_vlans(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, trail: Trail
@@ -125,7 +147,10 @@ class _Planner:
                 if is_complete and all(edit.observed is not child for edit in edits)
             ]
             plan.edit = EditNode("replace" if is_complete else "merge", desired, observed, edits)
-        return plan
+        if is_complete_list(desired):
+            return plan
+        # Without our own list, the changes start from all VLANs.
+        return self._undo_toggled(plan, desired, None if is_complete else observed, owned, trail)
 
     def _plan_leaf(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None

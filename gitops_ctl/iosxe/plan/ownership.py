@@ -16,6 +16,7 @@ from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.kube.packed_field import pack_record, unpack_record
 
 UNKNOWN: Final = "?"
+NO_VLANS: Final = ("", "")
 _HIDDEN: Final = "\t\t"
 
 NodePath: TypeAlias = tuple[NodeId, ...]
@@ -73,6 +74,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         readable: the device shows this secret or write-only leaf, so its absence is drift.
         expected: the node is implicit, or its write is not confirmed. It is ours only if the device has the content with
             this hash. "?" for an entry of which only what is below can be ours.
+        toggled: the VLANs that the data has added to the list of a trunk, and those that it has removed.
         originals, forms: in the root only.
     """
 
@@ -85,6 +87,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
     fingerprint: str = msgspec.field(default="", name="f")
     readable: bool = msgspec.field(default=False, name="r")
     expected: str = msgspec.field(default="", name="x")
+    toggled: tuple[str, str] = msgspec.field(default=NO_VLANS, name="t")
     originals: tuple[Original, ...] = msgspec.field(default=(), name="o")
     forms: tuple[DeviceForm, ...] = msgspec.field(default=(), name="d")
 
@@ -127,7 +130,8 @@ def _rename_records(parent: Ownership, *, has_vlan_sets: bool = False) -> None:
 def find_owned_id(node: ConfigNode, parent: Ownership, mask: SecretMask) -> str:
     """Return the key of a node in the `children` of its parent's record."""
     plain = "\t".join(node.node_id)
-    if not node.keys or (plain in parent.children and not node.secret):
+    # A device's entry is secret by its leaf, also where the data has a plain value: the user of an SNMP host.
+    if not node.keys or (plain in parent.children and not (node.secret and node.pointer)):
         return plain
     # A key can come from a Secret although its leaf is not a secret one, so an observed entry is looked up both ways.
     hidden = f"{node.node_id[0]}{_HIDDEN}{mask.fingerprint(plain)}"

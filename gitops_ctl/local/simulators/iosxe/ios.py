@@ -15,6 +15,7 @@ _SPANNING_TREE_ENTRY_S: Final = 69.21 / 4093
 """Issue 626."""
 _VRF: Final = ("vrf", "forwarding")
 _MULTIPOINT: Final = ("tunnel", "mode", "gre-config", "multipoint")
+_ACCESS_MODE: Final = ("switchport-config", "switchport", "mode", "access")
 _NEED_MULTIPOINT: Final = (("tunnel", "key"), ("mpls", "nhrp"))
 
 
@@ -85,6 +86,9 @@ def check_commands(old: Tree, new: Tree) -> None:
         if _is_added(before, after, _MULTIPOINT):
             for path in (path for path in _NEED_MULTIPOINT if _is_added(before, after, path)):
                 raise build_refusal(" ".join(path), "% Not supported in the current tunnel mode")
+        # https://github.com/netascode/terraform-iosxe-nac-iosxe/pull/245
+        if _is_added(before, after, _ACCESS_MODE) and _is_added(before, after, ("dot1x", "pae")):
+            raise build_refusal(f"dot1x pae {after['dot1x']['pae']}", "% Invalid input detected")
 
 
 def starts_sync(old: Tree, new: Tree) -> bool:

@@ -3,6 +3,7 @@
 import pytest
 from lxml import etree
 
+from gitops_ctl.iosxe.mapping.converters import parse_vlans
 from gitops_ctl.iosxe.mapping.edit import build_edit
 from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
 from gitops_ctl.iosxe.mapping.importer import import_configuration
@@ -12,7 +13,9 @@ from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.plan.diff import compute_plan, is_applied
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership
 from gitops_ctl.iosxe.worker.change_steps import PlanSteps
+from gitops_ctl.local.simulators.iosxe.switch import SimulatedSwitch
 from tests.support.iosxe.device import CISCO, native
+from tests.support.iosxe.plans import ManagedDevice, port, trunk
 
 SNMP = f'xmlns="{CISCO}snmp"'
 WITH_MASK = "<with-mask><number>198.51.100.0</number><mask>255.255.255.0</mask></with-mask>"
@@ -195,3 +198,28 @@ def test_an_snmp_user_is_sent_once_changed_whole_and_removed():
     assert list_leaves(build_edit(removal)) == ["-snmp-server/user/names"]
     assert is_applied(removal, parse_native(None))
     assert "-value" not in repr((first.changes, second.changes, removal.changes))
+
+
+@pytest.mark.parametrize(
+    ("by_hand", "steps"),
+    [
+        ("5", [({"add": "5,20,21"}, "5,20-21"), ({"add": "21,30"}, "5,21,30"), (None, "5")]),
+        ("5-9", [({"remove": "7,40"}, "5-6,8-9"), ({"add": "20"}, "5-9,20"), (None, "5-9")]),
+        (None, [({"remove": "1"}, "2-4094"), (None, None)]),
+        (None, [({"vlans": "5"}, "5"), ({"remove": "1"}, "2-4094"), (None, None)]),
+    ],
+)
+def test_vlans_that_were_added_to_a_trunk_or_removed_from_it_are_undone_alone(by_hand, steps):
+    device = ManagedDevice(SimulatedSwitch("access-1"))
+    device.edit_by_hand(trunk(vlans=by_hand) if by_hand else port())
+    for allowed, expected in steps:
+        device.apply(trunk(**allowed) if allowed else {})
+        kept = device.datastore.read().findtext(".//{*}vlan-choices/{*}vlans")
+        assert (kept and parse_vlans(kept)) == (expected and parse_vlans(expected))
+
+
+def test_an_snmp_host_with_a_user_is_removed():
+    device = ManagedDevice(SimulatedSwitch("access-1"))
+    device.apply({"snmp_server": {"hosts": [{"ip": "192.0.2.9", "user": "poller"}]}})
+    device.apply({})
+    assert "snmp-server" not in device.xml()

@@ -123,3 +123,14 @@ def test_a_write_waits_for_the_sync_after_a_command_at_the_console(tmp_path):
         await rig.wait_for(lambda status: status.get("phase") == "InSync", within_s=120)
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_port_becomes_an_access_port_before_it_gets_dot1x_and_a_template(tmp_path):
+    async def scenario(rig):
+        port = {"type": "GigabitEthernet", "id": "1/0/7", "switchport": {"mode": "access"}}
+        port |= {"network_access_control": {"dot1x_pae": "authenticator"}, "source_templates": [{"name": "DESK"}]}
+        await converge(rig, {"interfaces": {"ethernets": [port]}, "templates": [{"name": "DESK"}]})
+        assert (read_text(rig, "dot1x/pae"), rig.switch.requests.count("edit-config")) == ("authenticator", 2)
+        assert rig.read_xml("startup") == rig.read_xml()
+
+    run_with_worker(tmp_path, scenario)
