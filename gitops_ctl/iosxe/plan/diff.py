@@ -120,12 +120,13 @@ class _Planner:
         after, pending, vlans = plan_toggled_vlans(desired, observed, owned)
         plan.owned = plan.owned and replace(plan.owned, toggled=after)
         plan.pending = plan.pending and replace(plan.pending, toggled=pending)
-        if vlans is None or observed is None or owned is None:
+        if vlans is None or observed is None:
             return plan
         if vlans == ALL_VLANS:
             plan.edit = EditNode("remove", None, observed)
         else:
-            plan.edit = self._plan_trunk_vlans(build_vlan_list(observed, vlans, owned.key), observed, None, trail).edit
+            whole = build_vlan_list(observed, vlans, desired, owned.key if owned else "")
+            plan.edit = self._plan_trunk_vlans(whole, observed, None, trail).edit
         return plan
 
     def _plan_trunk_vlans(

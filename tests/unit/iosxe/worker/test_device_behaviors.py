@@ -2,7 +2,10 @@
 
 import pytest
 
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.native_xml import build_native
 from gitops_ctl.local.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING
+from tests.support.iosxe.plans import trunk
 from tests.support.iosxe.worker import build_vlans, find_condition, run_with_worker
 
 HOUR_S = 3600
@@ -71,6 +74,7 @@ async def converge(rig, inline, **spec):
     return await rig.wait_for(lambda status: find_condition(status).status == "True", within_s=120)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("capabilities", "at_once"),
     [(CONFIRMED_COMMIT, False), (CONFIRMED_COMMIT, True), (WRITABLE_RUNNING, True)],
@@ -134,3 +138,13 @@ def test_a_port_becomes_an_access_port_before_it_gets_dot1x_and_a_template(tmp_p
         assert rig.read_xml("startup") == rig.read_xml()
 
     run_with_worker(tmp_path, scenario)
+
+
+def test_a_vlan_is_added_to_the_list_of_a_trunk_on_17_12(tmp_path):
+    async def scenario(rig):
+        rig.switch.edit(build_native(render_configuration(trunk(vlans="5"), release="17.12")))
+        for data, expected in ((trunk(add="20"), "5,20"), (trunk(add="30"), "5,30"), (build_vlans(10), "5")):
+            assert (await converge(rig, data))["phase"] == "InSync"
+            assert read_text(rig, "allowed/vlan/vlans") == expected
+
+    run_with_worker(tmp_path, scenario, release="17.12")
