@@ -15,7 +15,7 @@ Datastore = Literal["running", "candidate"]
 
 CISCO_IA: Final = "http://cisco.com/yang/cisco-ia"
 CLI_RPC: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-cli-rpc"
-_SYNC_IN_PROGRESS: Final = re.compile(r"\bsync\w* (is )?(still )?(in progress|pending)", re.IGNORECASE)
+_SYNC_IN_PROGRESS: Final = re.compile(r"\bsync(s|ing|hroni[sz]\w+)?\b", re.IGNORECASE)
 _CLI_TIMEOUT_S: Final = 310.0
 """The device aborts a block after 300 s."""
 
@@ -37,6 +37,12 @@ class SyncState(Enum):
 def is_sync_refusal(refusal: NetconfRefused) -> bool:
     """Return True if a request was refused because the device is synchronizing, not for its content."""
     return all(_SYNC_IN_PROGRESS.search(error.message) and not error.bad_commands for error in refusal.errors)
+
+
+def is_busy_refusal(refusal: NetconfRefused) -> bool:
+    """Return True if the same request may work later, because a sync, a lock or a lack of resources refused it."""
+    tags = ("in-use", "lock-denied", "resource-denied")
+    return is_sync_refusal(refusal) or all(error.tag in tags and not error.bad_commands for error in refusal.errors)
 
 
 class NetconfEditor:

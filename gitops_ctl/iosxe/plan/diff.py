@@ -21,7 +21,16 @@ from gitops_ctl.iosxe.plan.ownership import UNKNOWN, Ownership, confirm_record, 
 from gitops_ctl.iosxe.plan.snmp_users import assume_users
 from gitops_ctl.iosxe.plan.trunk_changes import build_vlan_list, plan_toggled_vlans
 
-__all__ = ["Change", "Plan", "compute_plan", "diff_trees", "is_applied", "plan_remainder", "settle_ownership"]
+__all__ = [
+    "Change",
+    "Plan",
+    "compute_plan",
+    "diff_trees",
+    "is_applied",
+    "plan_remainder",
+    "record_write",
+    "settle_ownership",
+]
 
 _NOTHING: Final = Ownership()
 
@@ -271,6 +280,9 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     desired, observed, forms = apply_forms(declared, observed, ownership.forms)
     edits, children, pending = planner.plan_children(desired, observed, ownership, ())
     edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
+    # An original that was written back and did not come back stays due.
+    unverified = [form.sent[0] for form in forms if not form.is_verified]
+    waiting += (item for item in ownership.originals if any(path[: len(item.path)] == item.path for path in unverified))
     originals = collect_originals(edit, desired, ownership, waiting)
     # Until the write is known to have happened, what it restores is still to be restored.
     pending_originals = {original.path: original for original in (*ownership.originals, *originals)}
@@ -306,10 +318,13 @@ def is_applied(plan: Plan, observed: ConfigNode) -> bool:
 
 def settle_ownership(plan: Plan, observed: ConfigNode) -> Ownership:
     """Return the record after a successful write, given the configuration that was read back."""
-    owned = _settle(plan.ownership, plan.edit, observed, plan.desired.mask, is_new=False)
-    if plan.changes:
-        owned = replace(owned, originals=collect_side_effects(plan, owned, observed))
-    return release_restored(owned, plan.declared, plan.declared.mask)
+    return release_restored(record_write(plan, plan.ownership, observed), plan.desired, plan.desired.mask)
+
+
+def record_write(plan: Plan, owned: Ownership, observed: ConfigNode) -> Ownership:
+    """Return the record with what the device added and dropped beside the plan's edit."""
+    owned = _settle(owned, plan.edit, observed, plan.desired.mask, is_new=False)
+    return collect_side_effects(plan, owned, observed) if plan.changes else owned
 
 
 def _settle(

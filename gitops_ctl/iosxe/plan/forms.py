@@ -95,4 +95,5 @@ def describe_form(form: DeviceForm, desired: DesiredConfig, observed: ConfigNode
     shown = kept.format_value(secret=kept.value in mask.values) if kept else next(moved, "")
     if node is None or not node.exists:
         return Change("remove", steps, node.pointer if node else "", form.key, observed=shown)
-    return Change("update" if shown else "create", steps, node.pointer, form.key, node.format_value(), shown)
+    pointer = "" if node.restored else node.pointer
+    return Change("update" if shown else "create", steps, pointer, form.key, node.format_value(), shown)

@@ -3,7 +3,7 @@
 What the data matched when it first declared it counts as imported. It has no original, and is deleted.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace
 
 import msgspec
@@ -12,7 +12,15 @@ from gitops_ctl.core.unreadable_text import is_unreadable
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, build_node_id
 from gitops_ctl.iosxe.plan.model import EditNode, Plan
-from gitops_ctl.iosxe.plan.overlay import Trail, TreeOverlay, build_path, find_entry, find_node, find_trail
+from gitops_ctl.iosxe.plan.overlay import (
+    Trail,
+    TreeOverlay,
+    build_path,
+    find_entry,
+    find_node,
+    find_trail,
+    find_trail_record,
+)
 from gitops_ctl.iosxe.plan.ownership import (
     UNKNOWN,
     NodePath,
@@ -45,7 +53,7 @@ def restore_originals(
     released: set[Trail] = set()
     for original in sorted(owned.originals, key=lambda original: len(original.path)):
         present = find_trail(observed, original.path, mask)
-        record = _find_record(present, owned, mask) if len(present) == len(original.path) else None
+        record = find_trail_record(present, owned, mask) if len(present) == len(original.path) else None
         if len(present) == len(original.path) and not _is_ours(present[-1], record, mask):
             continue  # the write did not happen, or someone has set the node since
         if any(_is_declared(desired, path) for path in (original.path, *original.causes)):
@@ -65,7 +73,7 @@ def restore_originals(
 
 def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
     node = find_node(desired, path, desired.mask)
-    return node is not None and (node.exists or node.absent)
+    return node is not None and (node.exists or node.absent) and not node.restored
 
 
 def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
@@ -81,13 +89,6 @@ def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
         if desired.absent:
             return True
     return False
-
-
-def _find_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:
-    record: Ownership | None = owned
-    for node in trail:
-        record = find_record(node, record, mask)[0] if record else None
-    return record
 
 
 def _is_ours(node: ConfigNode, record: Ownership | None, mask: SecretMask) -> bool:
@@ -262,18 +263,29 @@ def _list_absences(node: ConfigNode, trail: Trail) -> Iterator[Trail]:
             yield from _list_absences(child, (*trail, child))
 
 
-def collect_side_effects(plan: Plan, owned: Ownership, after: ConfigNode) -> tuple[Original, ...]:
-    """Return the originals with what the device dropped beside a write. It comes back when that write is reverted."""
-    mask = plan.desired.mask
-    collector = _Collector(mask, False, {original.path: original for original in owned.originals})
+def collect_side_effects(plan: Plan, owned: Ownership, after: ConfigNode) -> Ownership:
+    """Return the record with what the device dropped beside a write. It comes back when that write is reverted."""
+    mask, found = plan.desired.mask, []
     dropped = list(_list_dropped(plan.observed, after, plan.edit, plan.pending_ownership, mask, ()))
     written = list(_list_written(plan.edit, ())) if dropped else []
     for trail in dropped:
         place = find_entry(trail) or tuple(node.node_id for node in trail[:-1])
         causes = [cause for cause in written if tuple(node.node_id for node in cause[: len(place)]) == place]
-        if place and causes:
-            collector.save(trail, causes[0][-1].key, causes=tuple(build_path(cause, mask) for cause in causes))
-    return tuple(collector.originals.values())
+        # A neighboring entry goes only by being merged into a form. Otherwise a person has removed it.
+        is_merged = any(form.sent[0][:-1] == place for form in owned.forms if form.is_verified)
+        if place and causes and (find_entry(trail) or not trail[-1].keys or is_merged):
+            found.append((trail, causes[0][-1].key, tuple(build_path(cause, mask) for cause in causes)))
+    return save_originals(owned, found, mask)
+
+
+def save_originals(
+    owned: Ownership, nodes: Iterable[tuple[Trail, str, tuple[NodePath, ...]]], mask: SecretMask
+) -> Ownership:
+    """Return the record with more originals, each given by its observed trail, its top-level key and its causes."""
+    collector = _Collector(mask, False, {original.path: original for original in owned.originals})
+    for trail, key, causes in nodes:
+        collector.save(trail, key, causes=causes)
+    return msgspec.structs.replace(owned, originals=tuple(collector.originals.values()))
 
 
 def _list_dropped(

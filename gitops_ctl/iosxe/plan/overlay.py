@@ -7,7 +7,7 @@ from typing import Final, Generic, TypeAlias, TypeVar
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, NodeId
-from gitops_ctl.iosxe.plan.ownership import NodePath
+from gitops_ctl.iosxe.plan.ownership import NodePath, Ownership, find_record
 
 Trail: TypeAlias = tuple[ConfigNode, ...]
 """The nodes from below `native` down to a node."""
@@ -71,6 +71,14 @@ def find_node(root: ConfigNode, path: NodePath, mask: SecretMask) -> ConfigNode 
     """Return the node at a path."""
     trail = (root, *find_trail(root, path, mask))
     return trail[-1] if len(trail) > len(path) else None
+
+
+def find_trail_record(trail: Trail, owned: Ownership, mask: SecretMask) -> Ownership | None:
+    """Return the ownership record of the last node of a trail."""
+    record: Ownership | None = owned
+    for node in trail:
+        record = find_record(node, record, mask)[0] if record else None
+    return record
 
 
 def find_entry(trail: Trail) -> tuple[NodeId, ...]:

@@ -8,13 +8,14 @@ import msgspec
 
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
-from gitops_ctl.iosxe.plan.diff import compute_plan, plan_remainder, settle_ownership
+from gitops_ctl.iosxe.plan.diff import compute_plan, plan_remainder, record_write, settle_ownership
 from gitops_ctl.iosxe.plan.forms import apply_forms, describe_form
 from gitops_ctl.iosxe.plan.learning import Place, WriteResult, list_differences
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
-from gitops_ctl.iosxe.plan.originals import release_restored
+from gitops_ctl.iosxe.plan.originals import release_restored, save_originals
+from gitops_ctl.iosxe.plan.overlay import TreeOverlay, find_node, find_trail, find_trail_record
 from gitops_ctl.iosxe.plan.ownership import NodePath, Ownership, find_owned_id
-from gitops_ctl.iosxe.plan.stages import keep_addresses
+from gitops_ctl.iosxe.plan.stages import list_unmanaged_addresses
 
 _MAX_RESENDS: Final = 3
 
@@ -22,9 +23,18 @@ _MAX_RESENDS: Final = 3
 class WriteReview:
     """Judges the reads that follow a write. `is_accepted` tells the differences that Git accepts as unverified."""
 
-    def __init__(self, plan: Plan, profile: Profile, is_accepted: Callable[[Change], bool]) -> None:
-        self._plan = replace(plan, declared=keep_addresses(plan))
+    def __init__(self, plan: Plan, profile: Profile, is_accepted: Callable[[Change], bool], *, is_repair: bool) -> None:
+        addresses, overlay = list_unmanaged_addresses(plan), TreeOverlay(plan.declared)
+        for trail in addresses:
+            overlay.put(trail, pointer="/interfaces", restored=True)
+        self._plan = replace(plan, declared=overlay.root)
+        self._before = plan.observed
+        self.pending_ownership = save_originals(
+            plan.pending_ownership, [(trail, "interfaces", ()) for trail in addresses], plan.declared.mask
+        )
+        """The record to store before the write. If that is interrupted, the next plan sets those addresses again."""
         self._profile = profile
+        self._is_repair = is_repair
         self._is_accepted = is_accepted
         self._forms = list(plan.ownership.forms)
         self._pending = plan.pending_ownership
@@ -37,10 +47,14 @@ class WriteReview:
     def has_learned(self) -> bool:
         return tuple(self._forms) != self._plan.ownership.forms
 
+    def is_applied(self, native: ConfigNode) -> bool:
+        """Return True if a datastore shows the whole change as it was sent."""
+        return not self._plan_remainder(native)[1].children
+
     def is_complete(self, after: ConfigNode) -> bool:
         """Return True if nothing is left to explain. Forms that the device no longer shows are forgotten."""
         self._forms = apply_forms(self._plan.declared, after, self._forms)[2]
-        return not self._plan_remainder(after)[1].children
+        return self.is_applied(after)
 
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
         """Learn from a read that is not complete. Return what must be sent once more; a value that is still missing then is unverified.
@@ -48,6 +62,7 @@ class WriteReview:
         Args:
             is_locked: nobody else could change the device since the write.
         """
+        self._before = before
         result, places = self._list_differences(before, after)
         is_final = not may_resend or self._resends >= _MAX_RESENDS
         for is_trusted in (False, True):
@@ -81,7 +96,9 @@ class WriteReview:
 
     def _list_differences(self, before: ConfigNode, after: ConfigNode) -> tuple[WriteResult, list[Place]]:
         plan, edit = self._plan_remainder(after)
-        return WriteResult(plan.desired, before, after, self._pending, self._profile), list(list_differences(edit))
+        return WriteResult(
+            plan.desired, before, after, self._plan.previous_ownership, self._profile, self._is_repair
+        ), list(list_differences(edit))
 
     def _plan_remainder(self, after: ConfigNode) -> tuple[Plan, EditNode]:
         desired = apply_forms(self._plan.declared, after, self._forms)[0]
@@ -91,13 +108,26 @@ class WriteReview:
 
     def settle(self, after: ConfigNode) -> Ownership:
         """Return the ownership record, in which the device's forms have the place of what was sent."""
-        plan = self._plan
-        owned = settle_ownership(plan, after)
+        plan, mask = self._plan, self._plan.declared.mask
         if not self.has_learned:
-            return owned
-        planned = compute_plan(plan.declared, after, msgspec.structs.replace(owned, forms=tuple(self._forms))).ownership
-        planned = msgspec.structs.replace(planned, originals=owned.originals)
-        return release_restored(planned, plan.declared, plan.declared.mask)
+            return settle_ownership(plan, after)
+        owned = msgspec.structs.replace(
+            plan.pending_ownership, children=plan.ownership.children, forms=tuple(self._forms)
+        )
+        overwritten = (
+            (trail, form.key, form.sent)
+            for form in self._forms
+            for path in form.shown
+            if len(trail := find_trail(self._before, path, mask)) == len(path)
+            and trail[-1].value != (find_node(after, path, mask) or trail[-1]).value
+            and find_trail_record(trail, plan.previous_ownership, mask) is None
+        )
+        written = record_write(plan, owned, after)
+        replanned = compute_plan(plan.declared, after, written)
+        # The place of a form that was just written has no record yet, so the second plan would drop its original.
+        kept = {item.path: item for item in (*replanned.ownership.originals, *plan.ownership.originals)}
+        owned = msgspec.structs.replace(replanned.ownership, originals=tuple(kept.values()))
+        return release_restored(save_originals(owned, overwritten, mask), replanned.desired, mask)
 
 
 def _is_move(place: Place) -> bool:

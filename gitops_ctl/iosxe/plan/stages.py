@@ -7,10 +7,10 @@ from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.iosxe.mapping.spanning_tree import SPANNING_TREE
-from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig, NodeId
+from gitops_ctl.iosxe.mapping.tree import ConfigNode, NodeId
 from gitops_ctl.iosxe.mapping.trunk_vlans import is_trunk_vlans
 from gitops_ctl.iosxe.plan.model import EditNode, Plan
-from gitops_ctl.iosxe.plan.overlay import Trail, TreeOverlay, find_entry, find_trail
+from gitops_ctl.iosxe.plan.overlay import Trail, find_entry, find_node, find_trail
 from gitops_ctl.iosxe.plan.ownership import NodePath, hash_content
 
 _PORT: Final = "interface/.+?/"
@@ -209,9 +209,10 @@ def _may_need(refused: _Part, other: _Part) -> bool:
     """Return True for another setting of the same entry, a global one, or one that names the same object."""
     if _is_within(refused, other):
         return False
+    mentioned = _split_words(_list_texts(replace(other.edit.node, atomic=True)))
     is_global = not any(node.keys for node in other.trail)
     is_beside = bool(find_entry(refused.trail)) and _find_interface(refused.trail) == _find_interface(other.trail)
-    return is_global or is_beside or not _list_values(refused).isdisjoint(_list_values(other))
+    return is_global or is_beside or not _list_values(refused).isdisjoint(_list_values(other) | mentioned)
 
 
 def _find_renumbered(parts: Sequence[_Part], refused: _Part) -> list[_Part]:
@@ -230,13 +231,13 @@ def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:
     return list(dict.fromkeys(_find_interface(part.trail) for part in parts if _DROPS_ADDRESSES.match(part.label)))
 
 
-def keep_addresses(plan: Plan) -> DesiredConfig:
-    """Return the declared tree with the unmanaged addresses of the interfaces that move to another VRF."""
-    overlay, mask = TreeOverlay(plan.declared), plan.declared.mask
-    interfaces = _list_moved_interfaces(_list_parts(plan.edit))
+def list_unmanaged_addresses(plan: Plan) -> list[Trail]:
+    """Return the addresses that the data does not manage, on the interfaces that move to another VRF."""
+    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_parts(plan.edit))
     result = plan.edit.build_result() if interfaces else plan.observed
+    found = []
     for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):
-        trail = find_trail(result, path, mask)
-        if len(trail) == len(path) > len(find_trail(plan.declared, path, mask)) and trail[-1].children:
-            overlay.put(trail, pointer="/interfaces", restored=True)
-    return overlay.root
+        kept, declared = (find_node(root, path, mask) for root in (result, plan.declared))
+        for node_id in kept.children.keys() - (declared.children if declared else {}) if kept else ():
+            found.append(find_trail(plan.observed, (*path, node_id), mask))
+    return found

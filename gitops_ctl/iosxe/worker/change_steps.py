@@ -9,7 +9,6 @@ from gitops_ctl.iosxe.mapping.edit import build_edit
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
-from gitops_ctl.iosxe.plan.diff import is_applied
 from gitops_ctl.iosxe.plan.model import Change, Plan
 from gitops_ctl.iosxe.plan.ownership import Ownership
 from gitops_ctl.iosxe.plan.reverse import plan_reverse
@@ -39,9 +38,14 @@ class PlanSteps:
         self._parse = partial(parse_native, mask=plan.desired.mask, profile=profile)
         self._is_repair = is_repair
         self._stages = EditStages(plan.edit)
-        self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted))
+        self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
         self._reviewed: ConfigNode | None = None
         self.failed_value: Change | None = None
+
+    @property
+    def pending_ownership(self) -> Ownership:
+        """The record to store before the first edit is sent."""
+        return self._review.pending_ownership
 
     def prepare(self, cli: tuple[CliBlock, ...] = ()) -> PreparedChange:
         edit = build_edit(self._stages.build()) if self._plan.changes else None
@@ -80,7 +84,7 @@ class PlanSteps:
         )
 
     def _is_applied(self, native: etree._Element | None) -> bool:
-        return is_applied(self._plan, self._parse(native))
+        return self._review.is_applied(self._parse(native))
 
     def _build_reverse(self, before: etree._Element | None, now: etree._Element | None) -> etree._Element | None:
         plan = self._plan

@@ -20,7 +20,13 @@ class ChassisCheck:
     _expires_s: float = 0.0
 
     def holds(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> bool:
+        if self._seen == (endpoint, identity, ""):
+            self._seen = endpoint, identity, digest
         return self._seen == (endpoint, identity, digest) and now_s < self._expires_s
+
+    def note_write(self) -> None:
+        """The next read differs because of our own write, before which the serial number was checked."""
+        self._seen = self._seen and (*self._seen[:2], "")
 
     def record(self, endpoint: SshEndpoint, identity: str, digest: str, now_s: float) -> None:
         self._seen, self._expires_s = (endpoint, identity, digest), now_s + RECHECK_S

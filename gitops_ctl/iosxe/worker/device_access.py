@@ -11,7 +11,7 @@ from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.device.chassis import require_chassis
 from gitops_ctl.device.netconf.client import NetconfRefused, SshEndpoint
-from gitops_ctl.device.netconf.editor import is_sync_refusal
+from gitops_ctl.device.netconf.editor import is_busy_refusal
 from gitops_ctl.device.operational import queries
 from gitops_ctl.device.worker.device_context import DeviceContext
 from gitops_ctl.fleet.identity import canonical_identity
@@ -68,7 +68,7 @@ class DeviceAccess:
             yield
         except GitopsError as error:
             self.deps.worker.count_result("config", False)
-            if isinstance(error, NetconfRefused) and is_sync_refusal(error):
+            if isinstance(error, NetconfRefused) and is_busy_refusal(error):
                 raise ConfigBlocked(TransactionReason.SYNCING.value, error.message) from None
             if isinstance(error, TransientError):
                 raise ConfigBlocked(TransactionReason.UNREACHABLE.value, error.message) from None

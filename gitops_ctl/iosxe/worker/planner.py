@@ -165,7 +165,7 @@ class ConfigPlanner:
 
         def prepare() -> tuple[PlanSteps, PreparedChange, str]:
             steps = PlanSteps(plan, self._profile, accepted=accepted, is_repair=is_repair)
-            return steps, steps.prepare(comparison.cli), _encode_within_limit(plan.pending_ownership)
+            return steps, steps.prepare(comparison.cli), _encode_within_limit(steps.pending_ownership)
 
         return await self._run(prepare)
 

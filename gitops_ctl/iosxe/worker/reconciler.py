@@ -209,6 +209,7 @@ class _Reconcile:
             # Drift is announced before it is gone.
             await self._deps.events.flush()
             writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
+            self._schedule.chassis.note_write()
             return await writer.write(planner, plan, comparison)
         if decision.action in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
             self._schedule.waits = decision.action

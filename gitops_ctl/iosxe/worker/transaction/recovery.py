@@ -18,6 +18,7 @@ from gitops_ctl.iosxe.worker.transaction.model import (
 )
 from gitops_ctl.iosxe.worker.transaction.state import RETRY_S, Snapshot, TransactionState
 from gitops_ctl.iosxe.worker.transaction.steps import (
+    RETRIED_CAUSES,
     cancel_commit,
     confirm_commit,
     discard_own_changes,
@@ -104,7 +105,7 @@ async def _settle_commit(
             if (confirmed := await confirm_commit(state, editor)) is not None:
                 return confirmed
         else:
-            cause, detail = _explain_unconfirmed(state, running)
+            cause, detail = await _explain_unconfirmed(state, running)
             await state.record(
                 TransactionStep.ROLLING_BACK, cause=cause, detail=detail, deadline=state.compute_deadline()
             )
@@ -127,13 +128,13 @@ async def _may_confirm(state: TransactionState, editor: NetconfEditor, running: 
     )
 
 
-def _explain_unconfirmed(state: TransactionState, running: Snapshot) -> tuple[TransactionReason, str]:
+async def _explain_unconfirmed(state: TransactionState, running: Snapshot) -> tuple[TransactionReason, str]:
     if state.attempt.mode is TransactionMode.SESSION_BOUND_COMMIT:
         # The change itself may have ended the session, so this must not look like a reason to try again.
         return TransactionReason.NOT_CONFIRMED, "the session ended before the confirm"
     if state.compute_overdue_s() >= 0:
         return TransactionReason.NOT_CONFIRMED, "the rollback timer ended while the worker was down"
-    if state.is_old(running) or not state.is_comparable:
+    if not state.is_comparable or not await state.is_new(running):
         return TransactionReason.INTERRUPTED, "the transaction was interrupted at the commit"
     return TransactionReason.NOT_CONFIRMED, "the commit could not be verified and confirmed after an interruption"
 
@@ -146,7 +147,8 @@ async def _await_confirmation(state: TransactionState, running: Snapshot) -> Tra
         return report_restored(state)
     if state.compute_overdue_s() < state.options.margin_s:
         return _wait_for_timer(state, TransactionReason.CONFIRMATION_UNKNOWN, "the confirm got no reply")
-    return running if is_new else await _report_not_restored(state, running)
+    # Neither old nor new: it was confirmed, and the device has rewritten it since.
+    return running if is_new else _report_unverifiable(state)
 
 
 async def _settle_without_timer(state: TransactionState, running: Snapshot) -> TransactionOutcome | Snapshot:
@@ -154,7 +156,7 @@ async def _settle_without_timer(state: TransactionState, running: Snapshot) -> T
         return report_restored(state)
     if await state.is_new(running):
         return running
-    if state.attempt.step is TransactionStep.COMMITTING:
+    if state.attempt.step is TransactionStep.COMMITTING or state.attempt.cause in RETRIED_CAUSES:
         # The device has some of the stages, or a form that was not learned yet. The next plan sends the rest.
         return _report_unverifiable(state)
     return await _report_not_restored(state, running)
@@ -175,7 +177,7 @@ def _report_unverifiable(state: TransactionState) -> TransactionOutcome:
     """Nothing is pending on the device, but there is nothing to compare it with either."""
     cause = state.attempt.cause
     message = f"{state.attempt.detail or 'the transaction was interrupted'}; the next plan shows what the device has"
-    if cause is None or cause is TransactionReason.INTERRUPTED:
+    if cause is None or cause in RETRIED_CAUSES:
         return state.build_outcome(TransactionResult.BLOCKED, TransactionReason.INTERRUPTED, message)
     return state.build_outcome(TransactionResult.FAILED, cause, message)
 

@@ -39,7 +39,14 @@ from gitops_ctl.iosxe.worker.transaction.state import (
     await_callback,
     run_callback,
 )
-from gitops_ctl.iosxe.worker.transaction.steps import await_sync, confirm_commit, report_restored, save_and_report
+from gitops_ctl.iosxe.worker.transaction.steps import (
+    RETRIED_CAUSES,
+    await_sync,
+    confirm_commit,
+    find_busy_reason,
+    report_restored,
+    save_and_report,
+)
 
 _MISSING_TIMER: Final = {
     TransactionMode.CANDIDATE_WITHOUT_TIMER: (
@@ -222,12 +229,13 @@ class _Transaction:
         state = self._state
         try:
             async with asyncio.timeout(max(until_s - state.context.clock.boot_s(), state.options.margin_s)):
-                return await state.read(await self._log_in())
+                probe = await self._log_in()
+            return await state.read(probe)
         except (GitopsError, TimeoutError) as error:
+            busy = find_busy_reason(error) if isinstance(error, NetconfRefused) else None
             why = error.message if isinstance(error, GitopsError) else "timed out"
-            raise ChangeFailed(
-                TransactionReason.MANAGEMENT_LOST, f"a new session failed after the change: {why}"
-            ) from None
+            cause = busy or TransactionReason.MANAGEMENT_LOST
+            raise ChangeFailed(cause, f"a new session failed after the change: {why}") from None
 
     async def _log_in(self) -> NetconfEditor:
         """Open a second session in place of the last one, because a device has few."""
@@ -249,14 +257,13 @@ class _Transaction:
         if not sender.is_touched:
             with suppress(NetconfRefused):  # the unlock discards too
                 await self._editor.discard_changes()
-            is_busy = failure.cause in (TransactionReason.LOCK_HELD, TransactionReason.SYNCING)
-            result = TransactionResult.BLOCKED if is_busy else TransactionResult.REJECTED
+            result = TransactionResult.BLOCKED if failure.cause in RETRIED_CAUSES else TransactionResult.REJECTED
             return state.build_outcome(result, failure.cause, f"{failure}; running is unchanged")
         # The change may have cut off the store too, and without a timer this session is the only way to undo it.
         with suppress(CallbackError):
             await state.record(
                 TransactionStep.ROLLING_BACK,
-                cause=failure.cause,
+                cause=state.find_cause(failure.cause),
                 detail=str(failure),
                 deadline=state.compute_deadline(),
             )

@@ -7,13 +7,15 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.device.netconf.client import NetconfRefused
-from gitops_ctl.device.netconf.editor import NetconfEditor, is_sync_refusal
+from gitops_ctl.device.netconf.editor import NetconfEditor, SyncState
 from gitops_ctl.device.netconf.unreadable import drop_unreadable
 from gitops_ctl.iosxe.worker.transaction.locking import DeviceBusy, lock_device, require_clean_candidate
 from gitops_ctl.iosxe.worker.transaction.model import PreparedChange, TransactionReason, TransactionStep
 from gitops_ctl.iosxe.worker.transaction.state import Snapshot, TransactionState, run_callback
 from gitops_ctl.iosxe.worker.transaction.steps import await_sync, cancel_commit, discard_own_changes, find_busy_reason
 
+_MAX_EXTENSION_S: Final = 540
+"""The mutation Lease must outlast the timer."""
 _MAX_REVERSALS: Final = 3
 """A reverse edit has side effects too, which the next one mends."""
 
@@ -46,6 +48,7 @@ class EditSender:
         self.is_touched = self.is_verified = False
         self._stages: list[etree._Element | None] = []
         self._writes = 0
+        self._took_s = 0.0
         self._is_pending = False
         self._refusal: NetconfRefused | None = None
 
@@ -61,6 +64,8 @@ class EditSender:
                 next_edit = await self._postpone(refusal)
                 continue
             next_edit = await run_callback(steps.take_stage) if steps else None
+            if self._is_pending and self._took_s > self._state.options.margin_s:
+                await self._restart_timer(has_next_stage=next_edit is not None)
             if next_edit is not None and not self._mode.has_rollback_timer:
                 self._stages.append(await self._state.read_all(self._editor))
 
@@ -74,22 +79,27 @@ class EditSender:
         send = self._commit if self._mode.has_candidate else partial(self._editor.edit, "running", edit)
         try:
             # The first write gives up its locks instead, which the sync may be waiting for.
-            await (state.wait_out_sync(send) if self._writes else send())
+            await (state.wait_while_busy(send) if self._writes else send())
         except NetconfRefused as refusal:
             return refusal
         self._writes += 1
-        if self._is_pending and clock.boot_s() - started_s > state.options.margin_s:
-            # It is not known when the timer of a slow commit started, so start it again.
-            await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
-            with suppress(NetconfRefused):
-                await self._commit()
+        self._took_s = clock.boot_s() - started_s
         return None
+
+    async def _restart_timer(self, *, has_next_stage: bool) -> None:
+        """It is not known when the timer of a slow commit started, and the next stage may be as slow."""
+        state = self._state
+        if has_next_stage:
+            state.timer_s = state.options.confirm_timeout_s + min(2 * round(self._took_s), _MAX_EXTENSION_S)
+        await state.record(TransactionStep.COMMITTING, deadline=state.compute_deadline())
+        with suppress(NetconfRefused):
+            await self._commit()
 
     async def _commit(self) -> None:
         if not self._mode.has_rollback_timer:
             await self._editor.commit()
             return
-        timeout_s, persist_id = self._state.options.confirm_timeout_s, self._state.attempt.persist_id
+        timeout_s, persist_id = self._state.timer_s, self._state.attempt.persist_id
         await self._editor.commit_confirmed(timeout_s, persist_id=persist_id, follows=self._is_pending)
         self._is_pending = True
 
@@ -99,9 +109,9 @@ class EditSender:
         await state.record(TransactionStep.COMMITTING if self.is_touched else TransactionStep.EDITING, after_digest="")
         send = partial(self._editor.edit, "candidate", edit)
         try:
-            await (state.wait_out_sync(send) if self._writes else send())
+            await (state.wait_while_busy(send) if self._writes else send())
         except NetconfRefused as refusal:
-            raise self._explain(refusal, TransactionReason.EDIT_REFUSED) from None
+            raise await self._explain(refusal, TransactionReason.EDIT_REFUSED) from None
         candidate = await state.read(self._editor, "candidate")
         self.is_verified = await state.check_applied(candidate)
         if self.is_verified:
@@ -116,16 +126,19 @@ class EditSender:
         smaller = await run_callback(partial(steps.postpone, commands)) if steps and commands else None
         if smaller is None:
             reason = TransactionReason.COMMIT_REFUSED if self._mode.has_candidate else TransactionReason.EDIT_REFUSED
-            raise self._explain(refusal, reason)
+            raise await self._explain(refusal, reason)
         self._refusal = self._refusal or refusal
         if self._mode.has_candidate:
             await self._editor.discard_changes()
         return smaller
 
-    def _explain(self, refusal: NetconfRefused, reason: TransactionReason) -> ChangeFailed:
-        if busy := find_busy_reason(refusal):
-            what = "the device is synchronizing" if is_sync_refusal(refusal) else "the datastore is in use"
-            return ChangeFailed(busy, f"{what}: {refusal.message}")
+    async def _explain(self, refusal: NetconfRefused, reason: TransactionReason) -> ChangeFailed:
+        busy = find_busy_reason(refusal)
+        if busy is None and not any(error.path or error.bad_commands for error in refusal.errors):
+            with suppress(NetconfRefused):
+                busy = TransactionReason.SYNCING if await self._editor.read_sync_state() is SyncState.BUSY else None
+        if busy is not None:
+            return ChangeFailed(busy, f"the datastore is in use: {refusal.message}")
         # The first refusal is that of the change itself; a later one may be due to how it was split.
         refusal = self._refusal or refusal
         self._state.error_paths = tuple(error.path for error in refusal.errors if error.path)
@@ -136,7 +149,7 @@ class EditSender:
         state, editor = self._state, self._editor
         if self._mode.has_candidate:
             # A refused commit leaves the edit in the candidate, where it would block every later commit.
-            await state.wait_out_sync(editor.discard_changes)
+            await state.wait_while_busy(editor.discard_changes)
         if self._mode.has_rollback_timer:
             # Also after a refusal: some servers start the timer although the commit failed.
             await cancel_commit(state, editor)
@@ -179,6 +192,6 @@ class EditSender:
             target, now = state.before_native, (within or await state.read(self._editor)).native
         if (edit := await run_callback(partial(build, target, now))) is not None:
             datastore: Final = "candidate" if self._mode.has_candidate else "running"
-            await state.wait_out_sync(partial(self._editor.edit, datastore, drop_unreadable(edit)))
+            await state.wait_while_busy(partial(self._editor.edit, datastore, drop_unreadable(edit)))
             if self._mode.has_candidate:
-                await state.wait_out_sync(self._editor.commit)
+                await state.wait_while_busy(self._editor.commit)

@@ -13,7 +13,7 @@ from lxml import etree
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.device.netconf.client import NetconfRefused
-from gitops_ctl.device.netconf.editor import Datastore, NetconfEditor, is_sync_refusal
+from gitops_ctl.device.netconf.editor import Datastore, NetconfEditor, is_busy_refusal
 from gitops_ctl.iosxe.worker.transaction.compare import compute_digest
 from gitops_ctl.iosxe.worker.transaction.context import TransactionContext
 from gitops_ctl.iosxe.worker.transaction.model import (
@@ -32,7 +32,8 @@ T = TypeVar("T")
 
 RETRY_S: Final = 10.0
 SYNC_POLL_S: Final = 2.0
-SYNC_POLLS: Final = 40
+SYNC_POLLS: Final = 60
+_BUSY_POLLS: Final = 300
 _CALLBACK_TIMEOUT_S: Final = 120.0
 _MAX_DETAIL: Final = 1000
 
@@ -83,7 +84,9 @@ class TransactionState:
         """The filtered configuration before the change. It is not stored, so a recovery lacks it."""
         self.filter_digest = compute_digest(context.filter, context.digest_key)
         self.is_recorded = attempt is not None
+        self.timer_s = self.options.confirm_timeout_s
         self._attempt = attempt
+        self._has_waited = False
 
     @property
     def attempt(self) -> Attempt:
@@ -114,7 +117,7 @@ class TransactionState:
 
     def compute_deadline(self) -> datetime:
         """Return the end of a timer that starts now: the latest end of one that is already running."""
-        return self.context.clock.wall() + timedelta(seconds=self.options.confirm_timeout_s)
+        return self.context.clock.wall() + timedelta(seconds=self.timer_s)
 
     def compute_overdue_s(self) -> float:
         """Return the seconds since the recorded deadline; negative before it."""
@@ -134,23 +137,31 @@ class TransactionState:
                 raise
 
     async def read(self, editor: NetconfEditor, source: Datastore = "running") -> Snapshot:
-        native = await self.wait_out_sync(lambda: editor.read(source, self.context.filter))
+        native = await self.wait_while_busy(lambda: editor.read(source, self.context.filter))
         return Snapshot(native, await asyncio.to_thread(compute_digest, native, self.context.digest_key))
 
     async def read_all(self, editor: NetconfEditor, source: Datastore = "running") -> etree._Element | None:
         """Read `native` without the filter."""
-        return await self.wait_out_sync(lambda: editor.read(source, etree.Element(self.context.filter.tag)))
+        return await self.wait_while_busy(lambda: editor.read(source, etree.Element(self.context.filter.tag)))
 
-    async def wait_out_sync(self, send: Callable[[], Awaitable[T]]) -> T:
-        """Repeat a request for as long as the device refuses it because of a sync, up to a limit."""
-        for _ in range(SYNC_POLLS):
+    async def wait_while_busy(self, send: Callable[[], Awaitable[T]]) -> T:
+        """Repeat a request that a busy device refuses. Once running is changed, there is no better way than to wait."""
+        is_changed = self._attempt is not None and self._attempt.step is not TransactionStep.EDITING
+        for _ in range(_BUSY_POLLS if is_changed else 0):
             try:
                 return await send()
             except NetconfRefused as refusal:
-                if not is_sync_refusal(refusal):
+                if not is_busy_refusal(refusal):
                     raise
+            self._has_waited = True
             await self.context.clock.sleep(SYNC_POLL_S)
         return await send()
+
+    def find_cause(self, cause: TransactionReason) -> TransactionReason:
+        """Return why a change is rolled back. It is not at fault if waiting for the device has used up the timer."""
+        is_late = self.attempt.mode.has_rollback_timer and self.compute_overdue_s() > -self.options.margin_s
+        is_excused = self._has_waited and is_late and cause is not TransactionReason.MANAGEMENT_LOST
+        return TransactionReason.SYNCING if is_excused else cause
 
     def is_old(self, snapshot: Snapshot) -> bool:
         return self.is_comparable and snapshot.digest == self.attempt.before_digest

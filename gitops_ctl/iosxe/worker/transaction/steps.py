@@ -7,7 +7,7 @@ from typing import Final
 from lxml import etree
 
 from gitops_ctl.device.netconf.client import NetconfRefused
-from gitops_ctl.device.netconf.editor import NetconfEditor, SyncState, is_sync_refusal
+from gitops_ctl.device.netconf.editor import NetconfEditor, SyncState, is_busy_refusal, is_sync_refusal
 from gitops_ctl.iosxe.worker.transaction.compare import list_differences
 from gitops_ctl.iosxe.worker.transaction.model import (
     TransactionOutcome,
@@ -17,12 +17,12 @@ from gitops_ctl.iosxe.worker.transaction.model import (
 )
 from gitops_ctl.iosxe.worker.transaction.state import SYNC_POLL_S, SYNC_POLLS, Snapshot, TransactionState
 
+RETRIED_CAUSES: Final = (TransactionReason.LOCK_HELD, TransactionReason.SYNCING, TransactionReason.INTERRUPTED)
+"""The change is not at fault."""
 _RESULT_BY_CAUSE: Final = {
     TransactionReason.EDIT_REFUSED: TransactionResult.REJECTED,
     TransactionReason.COMMIT_REFUSED: TransactionResult.REJECTED,
-    TransactionReason.LOCK_HELD: TransactionResult.BLOCKED,
-    TransactionReason.SYNCING: TransactionResult.BLOCKED,
-    TransactionReason.INTERRUPTED: TransactionResult.BLOCKED,
+    **dict.fromkeys(RETRIED_CAUSES, TransactionResult.BLOCKED),
 }
 
 
@@ -35,8 +35,7 @@ def find_busy_reason(refusal: NetconfRefused) -> TransactionReason | None:
     """Return why a request is worth another try, or None if it was refused for its content."""
     if is_sync_refusal(refusal):
         return TransactionReason.SYNCING
-    is_busy = all(error.tag in ("in-use", "lock-denied") for error in refusal.errors)
-    return TransactionReason.LOCK_HELD if is_busy else None
+    return TransactionReason.LOCK_HELD if is_busy_refusal(refusal) else None
 
 
 async def list_uncommitted(state: TransactionState, editor: NetconfEditor, running: etree._Element | None) -> list[str]:
@@ -60,7 +59,7 @@ async def cancel_commit(state: TransactionState, editor: NetconfEditor) -> None:
         await editor.unlock()
     if state.attempt.persist_id:
         with suppress(NetconfRefused):
-            await state.wait_out_sync(lambda: editor.cancel_commit(persist_id=state.attempt.persist_id))
+            await state.wait_while_busy(lambda: editor.cancel_commit(persist_id=state.attempt.persist_id))
 
 
 async def discard_own_changes(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> None:
@@ -86,16 +85,16 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
 async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> Snapshot | None:
     """Send the recorded confirm and read back. Returns None if the change has to be rolled back."""
     try:
-        await state.wait_out_sync(lambda: editor.commit(persist_id=state.attempt.persist_id))
+        await state.wait_while_busy(lambda: editor.commit(persist_id=state.attempt.persist_id))
     except NetconfRefused as refusal:
-        cause = TransactionReason.SYNCING if is_sync_refusal(refusal) else TransactionReason.NOT_CONFIRMED
+        cause = find_busy_reason(refusal) or TransactionReason.NOT_CONFIRMED
         detail = f"the device refused the confirm: {refusal.message}"
     else:
         running = await state.read(editor)
         if await state.is_new(running):
             return running
         cause, detail = TransactionReason.VERIFICATION_FAILED, "the change was missing from running after the confirm"
-    await state.record(TransactionStep.ROLLING_BACK, cause=cause, detail=detail)
+    await state.record(TransactionStep.ROLLING_BACK, cause=state.find_cause(cause), detail=detail)
     return None
 
 
@@ -110,7 +109,7 @@ async def save_and_report(state: TransactionState, editor: NetconfEditor, runnin
     if state.attempt.step is not TransactionStep.SAVING:
         await state.record(TransactionStep.SAVING, deadline=state.compute_deadline())
     try:
-        await state.wait_out_sync(editor.save_config)
+        await state.wait_while_busy(editor.save_config)
     except NetconfRefused as refusal:
         message += f"; it is not saved and would be lost in a reload: {refusal.message}"
         reason = state.attempt.cause or TransactionReason.SAVE_FAILED

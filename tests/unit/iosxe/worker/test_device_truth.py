@@ -10,6 +10,7 @@ from gitops_ctl.local.simulators.iosxe.errors import build_refusal
 from gitops_ctl.local.simulators.iosxe.ios import IosState
 from gitops_ctl.local.simulators.iosxe.state import new_device
 from gitops_ctl.local.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, Fault
+from tests.support.iosxe.device import CISCO
 from tests.support.iosxe.plans import acl, resolvers, web
 from tests.support.iosxe.worker import LEASE, build_vlans, find_condition, run_with_worker
 
@@ -176,6 +177,51 @@ def test_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts_it(
     run_with_worker(tmp_path, scenario)
 
 
+def replace_vlan(native):
+    for entry in find(native, "vlan/vlan-list"):
+        if entry[0].text == "20":
+            entry[0].text, entry[1].text = "30", "by-hand"
+
+
+def resequence(native):
+    for node in find(native, "ip/access-list/extended/access-list-seq-rule/sequence"):
+        node.text = "90"
+
+
+MISLEADING = {
+    "another entry": (build_vlans(20, 77), replace_vlan, {30}),
+    "another name": (build_vlans(20), change_text("vlan/vlan-list/name", lambda _: "VLAN0020"), set()),
+    "another place in an ACL": (acl(web(80)), resequence, set()),
+}
+
+
+@pytest.mark.parametrize(("inline", "rewrite", "left"), MISLEADING.values(), ids=MISLEADING)
+def test_what_may_be_another_setting_is_not_taken_for_a_form(tmp_path, teach, inline, rewrite, left):
+    async def scenario(rig):
+        assert find_condition(await commit(rig, inline)).reason == "ValueUnverified"
+        assert ((await commit(rig, {}))["phase"], set(rig.read_vlans())) == ("InSync", left)
+
+    teach(rewrite=rewrite)
+    run_with_worker(tmp_path, scenario)
+
+
+def test_a_value_that_a_form_overwrote_is_restored(tmp_path, teach):
+    def rewrite(native):
+        if find(native, "snmp-server/contact"):
+            drop("snmp-server/chassis-id")(native)
+        move_contact(native)
+
+    async def scenario(rig):
+        rig.switch.edit(f'<snmp-server><chassis-id xmlns="{CISCO}snmp">by-hand</chassis-id></snmp-server>')
+        first = rig.read_xml()
+        for inline in ({"snmp_server": {"contact": "one"}}, {"snmp_server": {"contact": "two"}}, {}):
+            assert (await commit(rig, inline))["phase"] == "InSync"
+        assert rig.read_xml() == first
+
+    teach(rewrite=rewrite)
+    run_with_worker(tmp_path, scenario)
+
+
 def test_a_change_of_which_nothing_takes_effect_fails_by_its_key(tmp_path, teach):
     async def scenario(rig):
         rewrite_at_once(rig)
@@ -257,8 +303,8 @@ def test_renumbered_acl_entries_are_removed_before_they_are_added(tmp_path, teac
 
 
 @BOTH_MODES
-@pytest.mark.parametrize("is_declared", [True, False])
-def test_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_declared):
+@pytest.mark.parametrize(("is_declared", "is_killed"), [(True, False), (False, False), (False, True)])
+def test_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_declared, is_killed):
     def build(vrf):
         address = {"ipv4": {"address": "192.0.2.9", "address_mask": "255.255.255.255"}} if is_declared else {}
         return {"vrfs": [{"name": "amber"}, {"name": "teal"}]} | loopback(vrf_forwarding=vrf, **address)
@@ -270,6 +316,13 @@ def test_an_interface_keeps_its_address_in_another_vrf(tmp_path, mode, is_declar
             f"<interface><Loopback><name>9</name><ip><address>{primary}</address></ip></Loopback></interface>"
         )
         rig.switch.requests.clear()
+        if is_killed:
+            rig.on_point = lambda _point: rig.kill() if "192.0.2.9" not in rig.read_xml() else None
+            await rig.declare(build("teal"), grant={"allowUnconfirmedWrites": True})
+            await rig.clock.sleep(2)
+            assert rig.is_killed
+            rig.on_point = lambda _point: None
+            await rig.restart(after_s=1)
         status = await commit(rig, build("teal"))
         assert (status["phase"], list(rig.switch.requests).count("save-config")) == ("InSync", 1)
         assert "192.0.2.9" in rig.read_xml("startup")
@@ -312,11 +365,18 @@ def test_a_commit_that_outlasts_the_timer_and_the_lease_is_applied(tmp_path, mod
     run_with_worker(tmp_path, scenario, capabilities=mode)
 
 
-@pytest.mark.parametrize(("request_name", "skip"), [("lock", 0), ("edit-config", 0), ("commit", 0), ("commit", 1)])
-def test_a_request_that_is_refused_during_a_sync_is_repeated(tmp_path, request_name, skip):
+@pytest.mark.parametrize(
+    ("request_name", "skip", "tag", "message"),
+    [
+        ("lock", 0, "resource-denied", "Sync is in progress"),
+        ("edit-config", 0, "operation-failed", "the database is syncing"),
+        ("commit", 0, "resource-denied", "resource denied"),
+        ("commit", 1, "in-use", "locked"),
+    ],
+)
+def test_a_request_that_a_busy_device_refuses_is_repeated(tmp_path, request_name, skip, tag, message):
     async def scenario(rig):
-        message = "resource denied: Sync is in progress"
-        rig.switch.inject(Fault("refuse", request_name, skip=skip, times=2, tag="resource-denied", message=message))
+        rig.switch.inject(Fault("refuse", request_name, skip=skip, times=2, tag=tag, message=message))
         status = await commit(rig, WITNESS)
         assert [entry["result"] for entry in status["history"]] == ["Applied"]
 
