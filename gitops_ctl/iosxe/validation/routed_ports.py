@@ -21,7 +21,7 @@ def check_routed_ports(configuration: JsonObject, profile: Profile) -> Iterator[
     for kind in ("ethernets", "port_channels") if node.default == "true" else ():
         for position, port in enumerate(get_objects(configuration, "interfaces", kind)):
             name = str(port.get("id"))
-            is_routed = name == MANAGEMENT_PORT or "." in name or get_object(port, "switchport").get("enable") is False
+            is_routed = name == MANAGEMENT_PORT or get_object(port, "switchport").get("enable") is False
             if "address" in get_object(port, "ipv4") and not is_routed and port.get("managed") is not False:
                 yield ObjectDiagnostic(
                     ErrorCode.CONFIGURATION_INVALID,
