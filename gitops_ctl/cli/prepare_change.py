@@ -23,6 +23,7 @@ from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.documents.edit.editor import ABSENT, SpliceRefused, YamlEdit, read_documents, read_value, splice
+from gitops_ctl.documents.edit.flow import splice_addition
 from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.single_upgrade import convert_upgrade
 
@@ -157,7 +158,8 @@ def apply_edits(document: DocumentLocation, edits: Sequence[YamlEdit], *, meanin
     if not edits:
         echo(f"nothing to do: {unchanged_message}")
         return EXIT_UNCHANGED
-    changed = splice(document.text, edits)
+    is_addition = len(edits) == 1 and edits[0].op == "add" and edits[0].pointer.startswith("/metadata/")
+    changed = splice_addition(document.text, edits[0]) if is_addition else splice(document.text, edits)
     replace_file(document.file, changed, before=document.text)
     print_change(document.file, before=document.text, after=changed)
     print_signing_steps(document.file, meaning=meaning)

@@ -114,7 +114,13 @@ async def test_the_manager_starts_without_the_crd_and_only_its_controller_needs_
 
 @pytest.mark.parametrize(("limit_s", "note"), [(30, ""), (0.3, "Editing")], ids=["finished", "still-writing"])
 def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsys, limit_s, note):
-    steps = [("Drifted", "Progressing"), ("Applying", "Editing"), ("Verifying", "Verifying"), ("InSync", "InSync")]
+    steps = [
+        ("Drifted", "SlotPending"),
+        ("Drifted", "Progressing"),
+        ("Applying", "Editing"),
+        ("Verifying", "Verifying"),
+        ("InSync", "InSync"),
+    ]
 
     class Worker:
         async def patch_merge(self, path, body, manager):
@@ -162,6 +168,15 @@ def test_reconcile_with_source_requests_the_source_the_sync_and_the_config_in_tu
     assert run(["reconcile", "iosxeconfig/access-1", "-n", "campus", "--with-source"]) == (0 if is_from_git else 1)
     expected = ["team/gitsources/network", "team/syncs/site", "campus/iosxeconfigs/access-1"] if is_from_git else []
     assert [path.partition("/namespaces/")[2] for path in tokens] == expected
+
+
+def test_a_consent_is_added_to_metadata_in_flow_style(tmp_path):
+    file = tmp_path / "access-1.yaml"
+    file.write_text("apiVersion: config.cisco.vk/v1alpha1\nkind: IOSXEConfig\nmetadata: {name: access-1}\n")
+    assert run(["consent", "halted-change", DIGEST, str(file)]) == 2
+    assert yaml.safe_load(file.read_text())["metadata"]["annotations"] == {
+        "config.cisco.vk/allow-halted-change": DIGEST
+    }
 
 
 RAW_DATA = """iosxe:
