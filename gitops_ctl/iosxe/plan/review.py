@@ -51,18 +51,14 @@ class WriteReview:
         """Return True if a datastore shows the whole change as it was sent."""
         return not self._plan_remainder(native)[1].children
 
-    def is_complete(self, after: ConfigNode) -> bool:
-        """Return True if nothing is left to explain. Forms that the device no longer shows are forgotten."""
-        self._forms = apply_forms(self._plan.declared, after, self._forms)[2]
-        return self.is_applied(after)
-
     def review(self, before: ConfigNode, after: ConfigNode, *, is_locked: bool, may_resend: bool) -> EditNode | None:
-        """Learn from a read that is not complete. Return what must be sent once more; a value that is still missing then is unverified.
+        """Learn from a read. Return what must be sent once more; a value that is still missing then is unverified.
 
         Args:
             is_locked: nobody else could change the device since the write.
         """
         self._before = before
+        self._forms = apply_forms(self._plan.declared, after, self._forms)[2]
         result, places = self._list_differences(before, after)
         is_final = not may_resend or self._resends >= _MAX_RESENDS
         for is_trusted in (False, True):

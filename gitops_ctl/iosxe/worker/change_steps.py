@@ -62,8 +62,6 @@ class PlanSteps:
 
     def review(self, before: etree._Element | None, after: etree._Element | None, *, is_locked: bool) -> Review:
         new = self._reviewed = self._parse(after)
-        if self._review.is_complete(new):
-            return Review()
         old = self._parse(before)
         has_effect = bool(plan_reverse(old, new, None).children)
         resend = self._review.review(old, new, is_locked=is_locked, may_resend=has_effect or not is_locked)

@@ -102,8 +102,8 @@ async def _settle_commit(
             await state.record(
                 TransactionStep.CONFIRMING, after_digest=running.digest if state.is_comparable else "", **changes
             )
-            if (confirmed := await confirm_commit(state, editor)) is not None:
-                return confirmed
+            if await confirm_commit(state, editor):
+                return await state.read(editor)
         else:
             cause, detail = await _explain_unconfirmed(state, running)
             await state.record(

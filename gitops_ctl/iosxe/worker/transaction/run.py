@@ -184,8 +184,11 @@ class _Transaction:
             await await_sync(state, self._editor)
             running = await state.read(self._editor)
             is_same = running.digest == confirmed.digest
-            resend = None if is_same else (await self._review(sender, change, running, is_locked=False)).resend
-            if resend is None:
+            review = Review() if is_same else await self._review(sender, change, running, is_locked=False)
+            if review.failure and state.is_old(running):
+                state.update(cause=TransactionReason.VERIFICATION_FAILED, detail=review.failure)
+                return report_restored(state)
+            if review.resend is None:
                 state.update(after_digest=running.digest)
                 return await self._finish(change, running)
             try:
@@ -193,7 +196,7 @@ class _Transaction:
             except DeviceBusy as busy:
                 message = f"the device dropped a part of the change, which is sent again before it is saved: {busy}"
                 return self._block(busy.reason, message)
-            edit = resend
+            edit = review.resend
         return None
 
     async def _write_protected(
@@ -221,9 +224,9 @@ class _Transaction:
             detail = f"the change was not verified within the confirm timeout of {options.confirm_timeout_s} s"
             raise ChangeFailed(TransactionReason.NOT_CONFIRMED, detail)
         await state.record(TransactionStep.CONFIRMING, deadline=latest_deadline)
-        confirmed = await confirm_commit(state, self._editor)
+        is_confirmed = await confirm_commit(state, self._editor)
         sender.note_confirmed()
-        return confirmed
+        return running if is_confirmed else None
 
     async def _read_through_new_login(self, until_s: float) -> Snapshot:
         state = self._state
@@ -246,9 +249,10 @@ class _Transaction:
     async def _review(
         self, sender: EditSender, change: PreparedChange, running: Snapshot, *, is_locked: bool
     ) -> Review:
+        if await self._state.check_applied(running):
+            return Review()
         if change.steps is None:
-            is_applied = await self._state.check_applied(running)
-            return Review(failure="" if is_applied else "the device accepted the change, but running lacks it")
+            return Review(failure="the device accepted the change, but running lacks it")
         everything = await self._state.read_all(self._editor)
         return await run_callback(partial(change.steps.review, sender.before, everything, is_locked=is_locked))
 

@@ -82,20 +82,17 @@ def report_restored(state: TransactionState) -> TransactionOutcome:
     return state.build_outcome(result, cause, f"{detail}; the device has its previous configuration")
 
 
-async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> Snapshot | None:
-    """Send the recorded confirm and read back. Returns None if the change has to be rolled back."""
+async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> bool:
+    """Send the recorded confirm. Returns False if the change has to be rolled back."""
     try:
         await state.wait_while_busy(lambda: editor.commit(persist_id=state.attempt.persist_id))
     except NetconfRefused as refusal:
-        cause = find_busy_reason(refusal) or TransactionReason.NOT_CONFIRMED
-        detail = f"the device refused the confirm: {refusal.message}"
-    else:
-        running = await state.read(editor)
-        if await state.is_new(running):
-            return running
-        cause, detail = TransactionReason.VERIFICATION_FAILED, "the change was missing from running after the confirm"
-    await state.record(TransactionStep.ROLLING_BACK, cause=state.find_cause(cause), detail=detail)
-    return None
+        cause = state.find_cause(find_busy_reason(refusal) or TransactionReason.NOT_CONFIRMED)
+        await state.record(
+            TransactionStep.ROLLING_BACK, cause=cause, detail=f"the device refused the confirm: {refusal.message}"
+        )
+        return False
+    return True
 
 
 async def save_and_report(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> TransactionOutcome:
