@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterable
 from typing import Final, get_args
 
-from gitops_ctl.api.cisco.iosxe_config import RELEASE_PATTERN, DevicePlatform
+from gitops_ctl.api import patterns
+from gitops_ctl.api.cisco.iosxe_config import DevicePlatform
 from gitops_ctl.nac.inventory import Section
 from gitops_ctl.nac.model import NacError, Node
 
@@ -19,7 +20,7 @@ def read_yang_profile(sections: Iterable[Section]) -> dict[str, Node]:
     for key, node in values.items():
         if key not in ("release", "platform"):
             raise NacError(f"unknown key {key[:60]!r} in yang_profile", node.origin, hint="use release and platform")
-        if key == "release" and not (type(node.value) is str and re.fullmatch(RELEASE_PATTERN, node.value)):
+        if key == "release" and not (type(node.value) is str and re.fullmatch(patterns.RELEASE, node.value)):
             hint = 'write it like "17.12", in quotes: without them YAML reads 17.10 as the number 17.1'
             raise NacError("yang_profile.release must be a version as text", node.origin, hint=hint)
         if key == "platform" and node.value not in _PLATFORMS:

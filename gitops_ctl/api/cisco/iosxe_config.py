@@ -30,7 +30,6 @@ CONSENT_ANNOTATION_BY_TYPE: Final[Mapping[ConsentType, str]] = {
     "ManagementChange": ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
 }
 
-RELEASE_PATTERN: Final = r"^[0-9]{1,3}\.[0-9]{1,3}(\.[0-9a-z]{1,6})?$"
 
 DriftPolicy = Literal["revert", "report", "pause"]
 DevicePlatform = Literal["C9000", "C8000V", "ISR"]
@@ -68,7 +67,7 @@ class ModelSource(Model):
 class YangProfile(Model):
     """The release and platform that `check` assumes. The worker uses what the device announces."""
 
-    release: Annotated[str, Field(max_length=16, pattern=RELEASE_PATTERN)] | None = None
+    release: Annotated[str, Field(max_length=16, pattern=patterns.RELEASE)] | None = None
     """IOS-XE release, such as "17.12" or "17.12.4". Without it, a key of any known release is accepted."""
     platform: DevicePlatform | None = None
     """Catalyst 9000, Catalyst 8000V, or ISR 1000 and 4000. Without it, a key of any platform is accepted."""

@@ -10,7 +10,7 @@ from typing import Any, Final
 import click
 from lxml import etree
 
-from gitops_ctl.api.cisco.iosxe_config import RELEASE_PATTERN
+from gitops_ctl.api import patterns
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.render_command import platform_option, release_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
@@ -103,7 +103,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
 
 def _find_release(native: etree._Element | None) -> str:
     version = "" if native is None else native.findtext("{*}version", "").strip()
-    return version if re.fullmatch(RELEASE_PATTERN, version) else ""
+    return version if re.fullmatch(patterns.RELEASE, version) else ""
 
 
 def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | None, str]:

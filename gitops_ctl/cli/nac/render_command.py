@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 from lxml import etree
 
-from gitops_ctl.api.cisco.iosxe_config import RELEASE_PATTERN
+from gitops_ctl.api import patterns
 from gitops_ctl.cli.nac.options import load_project, path_argument, select_device
 from gitops_ctl.cli.output import echo
 from gitops_ctl.iosxe.mapping.engine import render_configuration
@@ -16,7 +16,7 @@ from gitops_ctl.iosxe.mapping.profile import PLATFORMS, Profile, read_profile
 
 
 def _check_release(_context: click.Context, _parameter: click.Parameter, value: str) -> str:
-    if value and not re.fullmatch(RELEASE_PATTERN, value):
+    if value and not re.fullmatch(patterns.RELEASE, value):
         raise click.BadParameter("write it like 17.15 or 17.15.1")
     return value
 
