@@ -158,8 +158,12 @@ def apply_edits(document: DocumentLocation, edits: Sequence[YamlEdit], *, meanin
     if not edits:
         echo(f"nothing to do: {unchanged_message}")
         return EXIT_UNCHANGED
-    is_addition = len(edits) == 1 and edits[0].op == "add" and edits[0].pointer.startswith("/metadata/")
-    changed = splice_addition(document.text, edits[0]) if is_addition else splice(document.text, edits)
+    try:
+        changed = splice(document.text, edits)
+    except SpliceRefused:
+        if len(edits) != 1 or edits[0].op != "add" or not edits[0].pointer.startswith("/metadata/"):
+            raise
+        changed = splice_addition(document.text, edits[0])  # `metadata: {name: …}`
     replace_file(document.file, changed, before=document.text)
     print_change(document.file, before=document.text, after=changed)
     print_signing_steps(document.file, meaning=meaning)

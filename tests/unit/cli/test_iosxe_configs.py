@@ -112,7 +112,7 @@ async def test_the_manager_starts_without_the_crd_and_only_its_controller_needs_
     assert caught.value.code is ErrorCode.CRD_OUTDATED
 
 
-@pytest.mark.parametrize(("limit_s", "note"), [(30, ""), (0.3, "Editing")], ids=["finished", "still-writing"])
+@pytest.mark.parametrize(("limit_s", "note"), [(30, ""), (0.3, "Progressing")], ids=["finished", "still-writing"])
 def test_reconcile_waits_for_the_write_that_follows_the_check(monkeypatch, capsys, limit_s, note):
     steps = [
         ("Drifted", "SlotPending"),

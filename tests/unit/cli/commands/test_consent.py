@@ -121,7 +121,9 @@ def test_consent_to_a_prune_stands_on_the_sync():
 
 
 def test_what_cannot_be_edited_in_place_is_rejected_and_stays(capsys):
-    text = "apiVersion: ichor.maesh.dev/v1alpha1\nkind: TalosCluster\nmetadata: {name: north, namespace: net}\n"
+    text = (
+        "apiVersion: ichor.maesh.dev/v1alpha1\nkind: TalosCluster\nmetadata: &m {name: north, namespace: net}\nx: *m\n"
+    )
     written("north.yaml", text)
     assert run(["consent", "switch", "replaced", "north.yaml"]) == 1
     assert "GC3050" in capsys.readouterr().err
