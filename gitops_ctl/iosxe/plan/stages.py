@@ -43,6 +43,7 @@ _DROPS_ADDRESSES: Final = re.compile(f".{_PORT}(ip/)?vrf/forwarding/")
 _ADDRESSES: Final = ((("ip",), ("address",)), (("ipv6",), ("address",)))
 _NEEDS_REMOVAL: Final = re.compile(r"\+vrf/definition/rd/")
 """A value that cannot be changed in place: https://github.com/ansible-collections/cisco.ios/issues/1293"""
+_RULED_SECTIONS: Final = frozenset({"interface", "ip", "vrf", "evpn-ethernet-segment"})
 _MAX_POSTPONEMENTS: Final = 3
 
 
@@ -65,6 +66,12 @@ def _list_parts(edit: EditNode, trail: Trail = (), path: str = "") -> Iterator[_
             yield from _list_parts(child, (*trail, node), below)
 
 
+def _list_ruled_parts(edit: EditNode) -> list[_Part]:
+    """Return the parts in the sections that the rules above name, which saves listing thousands of VLANs."""
+    sections = [child for child in edit.children if child.node.node_id[0] in _RULED_SECTIONS]
+    return list(_list_parts(replace(edit, children=sections)))
+
+
 def _is_divisible(edit: EditNode) -> bool:
     is_command = edit.node.atomic or is_trunk_vlans(edit.node.schema) or edit.node.node_id == SPANNING_TREE
     return edit.operation == "merge" and bool(edit.children) and not edit.move_last and not is_command
@@ -75,21 +82,20 @@ class EditStages:
 
     def __init__(self, edit: EditNode) -> None:
         self._edit = edit
-        self._parts = list(_list_parts(edit))
+        parts = _list_ruled_parts(edit)
         self._stage = 0
         self._stages: dict[EditNode, int] = {}
         self._cleared: dict[EditNode, int] = {}
         """Entries that are removed in an earlier stage than the one that writes them."""
         self._postponements = 0
-        for interface in _list_moved_interfaces(self._parts):
+        for interface in _list_moved_interfaces(parts):
             for path in _ADDRESSES:
                 self._edit = self._write_again(self._edit, (*interface, *path))
-        for part in self._parts:
+        for part in parts:
             if _NEEDS_REMOVAL.match(part.label) and part.edit.observed:
                 self._cleared[part.edit], self._stages[part.edit] = 0, 1
-        self._parts = list(_list_parts(self._edit)) if self._cleared else self._parts
         labels = defaultdict(list)
-        for part in self._parts:
+        for part in parts:
             labels[part.label].append(part)
         for first, then, is_same_entry in _ORDER:
             earlier, later = (
@@ -145,7 +151,7 @@ class EditStages:
 
     def postpone(self, commands: Iterable[str]) -> bool:
         """Move the commands that the device's parser refused to a later stage, if the rest may be what they need."""
-        current = [part for part in self._parts if self._stages.get(part.edit, 0) == self._stage]
+        current = [part for part in _list_parts(self._edit) if self._stages.get(part.edit, 0) == self._stage]
         refused = [part for command in commands for part in _find_parts(current, command)]
         others = [part for part in current if not any(_is_within(part, found) for found in refused)]
         if self._postponements >= _MAX_POSTPONEMENTS or not refused:
@@ -233,7 +239,7 @@ def _list_moved_interfaces(parts: Iterable[_Part]) -> list[NodePath]:
 
 def list_unmanaged_addresses(plan: Plan) -> list[Trail]:
     """Return the addresses that the data does not manage, on the interfaces that move to another VRF."""
-    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_parts(plan.edit))
+    mask, interfaces = plan.declared.mask, _list_moved_interfaces(_list_ruled_parts(plan.edit))
     result = plan.edit.build_result() if interfaces else plan.observed
     found = []
     for path in ((*interface, *address) for interface in interfaces for address in _ADDRESSES):
