@@ -13,7 +13,7 @@ class ChassisCheck:
     """The last time at which the serial number of a device was right.
 
     Another chassis means another address, host key or configuration (the read includes the hostname), or a time
-    without an answer. Each of them ends the check, and so does its age.
+    without an answer. Each of them ends the check, and so do its age, a new spec and a request.
     """
 
     _seen: tuple[SshEndpoint, str, str] | None = field(default=None, repr=False)
