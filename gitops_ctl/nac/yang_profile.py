@@ -24,6 +24,8 @@ def read_yang_profile(sections: Iterable[Section]) -> dict[str, Node]:
             hint = 'write it like "17.12", in quotes: without them YAML reads 17.10 as the number 17.1'
             raise NacError("yang_profile.release must be a version as text", node.origin, hint=hint)
         if key == "platform" and node.value not in _PLATFORMS:
-            hint = "leave it out for any other platform"
+            hint = (
+                "write it in capitals; every Catalyst from 9200 to 9600 is C9000; without it, keys of any platform pass"
+            )
             raise NacError(f"yang_profile.platform must be one of {', '.join(_PLATFORMS)}", node.origin, hint=hint)
     return values

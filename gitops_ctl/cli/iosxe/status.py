@@ -30,11 +30,9 @@ async def list_config_summaries(client: "KubeClient", *, namespace: str) -> list
 
 
 def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
-    """Return the object with the `location` of each value that did not come back, if the checkout has that value."""
+    """Return the object with the `location` of each value that was refused or did not come back, if the checkout has that value."""
     status = get_object(obj, "status")
-    failed = (
-        get_str(status, "outcome", "pointer") if get_str(status, "outcome", "reason") == "VerificationFailed" else ""
-    )
+    failed = get_str(status, "outcome", "pointer")
 
     def locate(entry: JsonObject) -> JsonObject:
         pointer = get_str(entry, "pointer")

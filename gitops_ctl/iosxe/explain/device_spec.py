@@ -11,7 +11,7 @@ from gitops_ctl.api.names import (
     CONFIG_GROUP,
 )
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.iosxe.mapping.profile import Profile, read_profile
 from gitops_ctl.iosxe.validation.discovery import DiscoveredProject
@@ -57,6 +57,8 @@ def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:
     spec, annotations = get_object(obj, "spec"), get_object(obj, "metadata", "annotations")
     values = {"driftPolicy": "report", "deviceRef": get_str(spec, "deviceRef", "name")}
     values |= {name: str(spec[name]).lower() for name in _SETTINGS if name in spec}
+    if accepted := get_list(spec, "acceptUnverified"):
+        values["acceptUnverified"] = ", ".join(map(str, accepted))
     values |= {name: get_str(annotations, name) for name in _CONSENTS if name in annotations}
     return DeviceSpec(
         id=ObjectId(CONFIG_GROUP, _KIND, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")),

@@ -46,6 +46,7 @@ class DecisionInputs:
     Attributes:
         is_requested: the `requested-at` annotation has a value that is not handled yet.
         unverified: values that were written and did not come back. They are not part of the plan.
+        accepted: more of those, which the spec accepts.
         rewritten: values that the device keeps in another form.
     """
 
@@ -58,6 +59,7 @@ class DecisionInputs:
     is_read_only: bool
     now: datetime
     unverified: Sequence[Change] = ()
+    accepted: Sequence[Change] = ()
     rewritten: Sequence[Change] = ()
 
     @property
@@ -86,6 +88,8 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
         readiness = Readiness("Drifted", UNVERIFIED_REASON, describe_unverified(inputs.unverified), "Ready")
         return replace(decision, readiness=readiness)
     note = f"; it keeps {list_names(inputs.rewritten)} in a form of its own" if inputs.rewritten else ""
+    if inputs.accepted:
+        note += f"; Git accepts that it does not show {list_names(inputs.accepted)}"
     return replace(decision, readiness=replace(IN_SYNC, message=IN_SYNC.message + note))
 
 

@@ -200,6 +200,7 @@ class _Reconcile:
                 is_read_only=self._worker.read_only,
                 now=self._worker.clock.wall(),
                 unverified=comparison.unverified,
+                accepted=[item for item in comparison.plan.unverified if item not in comparison.unverified],
                 rewritten=comparison.plan.rewritten,
             )
         )

@@ -98,7 +98,7 @@ async def confirm_commit(state: TransactionState, editor: NetconfEditor) -> bool
 async def save_and_report(state: TransactionState, editor: NetconfEditor, running: Snapshot) -> TransactionOutcome:
     """Save, in a session that never held a lock, and return the outcome of an applied change."""
     reason = state.attempt.cause or TransactionReason.APPLIED
-    message = state.attempt.detail or "the change is applied and verified"
+    message = state.attempt.detail or "the change is applied and read back"
     if not state.running_locked:
         message += "; the device refused the lock on running, so it was written without that lock"
     if not state.options.write_startup:

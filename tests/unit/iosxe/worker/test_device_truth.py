@@ -172,6 +172,7 @@ def test_a_value_that_does_not_come_back_is_named_and_left_until_git_accepts_it(
         await rig.clock.sleep(1800)
         status = await commit(rig, inline | WITNESS, acceptUnverified=[key])
         assert (status["phase"], status["drift"]["total"], count_edits(rig)) == ("InSync", 0, edits)
+        assert key in find_condition(status).message
 
     teach(rewrite=rewrite)
     run_with_worker(tmp_path, scenario)
