@@ -11,6 +11,7 @@ import io
 import selectors
 import socket
 import threading
+import weakref
 from contextlib import suppress
 from secrets import token_bytes, token_urlsafe
 from typing import BinaryIO, Final, Self, cast
@@ -105,7 +106,9 @@ class SwitchServer:
             transport.start_server(server=login)
             channel = transport.accept(_LOGIN_TIMEOUT_S)
             if channel is not None and login.has_subsystem.wait(_CLOSE_TIMEOUT_S):
-                stream = cast("BinaryIO", channel.makefile("rwb"))
+                # A session is a reference cycle, and paramiko's file prints an error if it is collected in one.
+                file = channel.makefile("rwb")
+                stream = cast("BinaryIO", weakref.proxy(file))
                 SwitchSession(switch, Wire(stream, stream), lambda: _disconnect(connection)).serve()
         finally:
             _disconnect(connection)
