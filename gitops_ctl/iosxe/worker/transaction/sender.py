@@ -14,6 +14,7 @@ from gitops_ctl.iosxe.worker.transaction.model import PreparedChange, Transactio
 from gitops_ctl.iosxe.worker.transaction.state import Snapshot, TransactionState, run_callback
 from gitops_ctl.iosxe.worker.transaction.steps import await_sync, cancel_commit, discard_own_changes, find_busy_reason
 
+_SLOW_COMMIT_S: Final = 30.0
 _MAX_EXTENSION_S: Final = 540
 """The mutation Lease must outlast the timer."""
 _MAX_REVERSALS: Final = 3
@@ -64,7 +65,7 @@ class EditSender:
                 next_edit = await self._postpone(refusal)
                 continue
             next_edit = await run_callback(steps.take_stage) if steps else None
-            if self._is_pending and self._took_s > self._state.options.margin_s:
+            if self._is_pending and self._took_s > _SLOW_COMMIT_S:
                 await self._restart_timer(has_next_stage=next_edit is not None)
             if next_edit is not None and not self._mode.has_rollback_timer:
                 self._stages.append(await self._state.read_all(self._editor))
