@@ -11214,7 +11214,8 @@ spec:
                 description: The first 10 values that the device keeps in another form. `observed` is that form, or its YANG
                   path.
                 items:
-                  description: One difference between Git and the device. Secrets are redacted.
+                  description: One difference between Git and the device, or a value that is sent along with one. Secrets
+                    are redacted.
                   properties:
                     operation:
                       description: Operation that would repair the difference.
@@ -11247,6 +11248,16 @@ spec:
                       type: boolean
                       description: The value was written and did not come back. It is not sent again until it changes in Git
                         or on the device.
+                    secret:
+                      type: boolean
+                      description: The value is a secret, which the write sets, replaces or removes.
+                    resent:
+                      enum:
+                      - VrfChange
+                      - SpanningTreeRange
+                      - WholeEntry
+                      type: string
+                      description: The value does not differ. It is sent again because of another change, for this cause.
                   required:
                   - operation
                   type: object
@@ -11294,14 +11305,15 @@ spec:
                 description: Differences found by the last check.
                 properties:
                   total:
-                    description: Total number of differences.
+                    description: Total number of differences and of values that are sent along with them.
                     maximum: 2147483647
                     minimum: 0
                     type: integer
                   entries:
-                    description: The first 50 differences.
+                    description: At most 50 of them. Secrets are the last to be left out.
                     items:
-                      description: One difference between Git and the device. Secrets are redacted.
+                      description: One difference between Git and the device, or a value that is sent along with one. Secrets
+                        are redacted.
                       properties:
                         operation:
                           description: Operation that would repair the difference.
@@ -11335,6 +11347,16 @@ spec:
                           type: boolean
                           description: The value was written and did not come back. It is not sent again until it changes
                             in Git or on the device.
+                        secret:
+                          type: boolean
+                          description: The value is a secret, which the write sets, replaces or removes.
+                        resent:
+                          enum:
+                          - VrfChange
+                          - SpanningTreeRange
+                          - WholeEntry
+                          type: string
+                          description: The value does not differ. It is sent again because of another change, for this cause.
                       required:
                       - operation
                       type: object
@@ -11482,7 +11504,8 @@ spec:
                 - name
                 x-kubernetes-list-type: map
               plan:
-                description: The changes that the worker would make, as of its last read of the device.
+                description: The changes that the worker would make, as of its last read of the device. It is the same under
+                  `report`.
                 properties:
                   generation:
                     description: Generation of the spec that the plan was computed for.
@@ -11549,6 +11572,27 @@ spec:
                     maxItems: 2
                     type: array
                     x-kubernetes-list-type: set
+                  savesStartup:
+                    type: boolean
+                    description: The write ends with a save of the whole running configuration to the startup configuration.
+                  blockers:
+                    items:
+                      description: Something that keeps a plan from being written, whatever the grant says.
+                      properties:
+                        reason:
+                          description: The reason that the condition Ready has for it under `revert`.
+                          maxLength: 128
+                          type: string
+                        message:
+                          description: The cause and the fix.
+                          maxLength: 1000
+                          type: string
+                      required:
+                      - reason
+                      type: object
+                    maxItems: 10
+                    type: array
+                    description: The first 10 things that keep this plan from being written, such as a missing Secret.
                 required:
                 - generation
                 - digest

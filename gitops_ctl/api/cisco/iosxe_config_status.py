@@ -4,6 +4,7 @@ The manager writes `grant`; the device's network worker writes everything else. 
 read, so a worker cannot record an attempt under a grant that the manager has just withdrawn, or the other way round.
 """
 
+from collections.abc import Mapping
 from typing import Annotated, Final, Literal
 
 from pydantic import Field
@@ -29,6 +30,7 @@ MAX_DRIFT_VALUE_LENGTH: Final = 128
 MAX_HISTORY_ENTRIES: Final = 10
 MAX_RETAINED_ENTRIES: Final = 10
 MAX_REWRITTEN_ENTRIES: Final = 10
+MAX_BLOCKERS: Final = 10
 MAX_CLI_BLOCKS: Final = 128
 MAX_SECRET_REFS: Final = 256
 MAX_OWNERSHIP_LENGTH: Final = 512 * 1024
@@ -55,6 +57,13 @@ FamilyState = Literal["Pending", "InSync", "Drifted", "ApplyError", "Skipped", "
 ConsentType = Literal["MassRemoval", "ManagementChange"]
 GrantState = Literal["Granted", "Waiting", "Halted", "Denied", "ReadOnly"]
 OutcomeResult = Literal["Applied", "Unchanged", "Blocked", "Failed", "RolledBack"]
+ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
+
+RESEND_CAUSES: Final[Mapping[str, str]] = {
+    "VrfChange": "removed and set again, because the VRF changes",
+    "SpanningTreeRange": "set again, because its range of VLANs is split",
+    "WholeEntry": "sent again with the rest of its entry",
+}
 
 Reason = Annotated[str, Field(max_length=128)]
 PathText = Annotated[str, Field(max_length=1024)]
@@ -81,8 +90,17 @@ class ChangeCounts(Model):
         return self.create + self.update + self.remove + self.move + self.cli
 
 
+class PlanBlocker(Model):
+    """Something that keeps a plan from being written, whatever the grant says."""
+
+    reason: Reason
+    """The reason that the condition Ready has for it under `revert`."""
+    message: LongText = ""
+    """The cause and the fix."""
+
+
 class PublishedPlan(Model):
-    """The changes that the worker would make, as of its last read of the device."""
+    """The changes that the worker would make, as of its last read of the device. It is the same under `report`."""
 
     generation: Generation
     """Generation of the spec that the plan was computed for."""
@@ -97,6 +115,10 @@ class PublishedPlan(Model):
     """Number of changes that write back what the device had before Git changed it."""
     consents_needed: Annotated[tuple[ConsentType, ...], Field(max_length=2), UNIQUE] = ()
     """Consents that this plan needs, whether or not they have been given."""
+    saves_startup: bool | None = None
+    """The write ends with a save of the whole running configuration to the startup configuration."""
+    blockers: Annotated[tuple[PlanBlocker, ...], Field(max_length=MAX_BLOCKERS)] | None = None
+    """The first 10 things that keep this plan from being written, such as a missing Secret."""
 
 
 class GrantedConsent(Model):
@@ -203,7 +225,7 @@ class FamilyStatus(Model):
 
 
 class DriftEntry(Model):
-    """One difference between Git and the device. Secrets are redacted."""
+    """One difference between Git and the device, or a value that is sent along with one. Secrets are redacted."""
 
     operation: Literal["create", "update", "remove", "move"]
     """Operation that would repair the difference."""
@@ -219,15 +241,19 @@ class DriftEntry(Model):
     """The data has left Git, and `desired` is what the device had before that data changed it."""
     unverified: bool | None = None
     """The value was written and did not come back. It is not sent again until it changes in Git or on the device."""
+    secret: bool | None = None
+    """The value is a secret, which the write sets, replaces or removes."""
+    resent: ResendCause | None = None
+    """The value does not differ. It is sent again because of another change, for this cause."""
 
 
 class DriftStatus(Model):
     """Differences found by the last check."""
 
     total: Count = 0
-    """Total number of differences."""
+    """Total number of differences and of values that are sent along with them."""
     entries: Annotated[tuple[DriftEntry, ...], Field(max_length=MAX_DRIFT_ENTRIES)] = ()
-    """The first 50 differences."""
+    """At most 50 of them. Secrets are the last to be left out."""
     repairs: Count = 0
     """Number of repairs in quick succession. The worker backs off as it grows."""
     last_repair_at: Timestamp | None = None

@@ -37,7 +37,7 @@ def a_full_config() -> dict[str, Any]:
     verdict = {"generation": 1, "reason": "Canary", "message": "this device goes first"}
     origin = {"commit": COMMIT, "signer": "network-author"}
     entry = {"operation": "update", "pointer": "/vlan", "path": "/native/vlan", "desired": "a", "observed": "b"}
-    entry |= {"restores": True, "unverified": True}
+    entry |= {"restores": True, "unverified": True, "secret": True, "resent": "VrfChange"}
     tree = a_config(
         metadata={"namespace": "team-a"},
         modelSource={
@@ -74,7 +74,8 @@ def a_full_config() -> dict[str, Any]:
         "drift": {"total": 1, "entries": [entry], "repairs": 1, "lastRepairAt": MOMENT, "nextRepairAt": MOMENT},
         "history": [{**an_outcome("Applied"), **origin, "trigger": "Drift", "counts": {**counts}, "reason": "Applied"}],
         "cli": [{"name": "banner", "digest": DIGEST, "state": "Sent", "at": MOMENT}],
-        "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"]),
+        "plan": a_plan(counts=counts, ownedEntries=9, removedEntries=6, restored=1, consentsNeeded=["MassRemoval"])
+        | {"savesStartup": True, "blockers": [{"reason": "SecretMissing", "message": "create it"}]},
         "grant": {
             **verdict,
             **origin,
