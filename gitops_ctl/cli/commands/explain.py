@@ -5,7 +5,7 @@ checkout that contains this revision adds the file, the commit that last changed
 authorizing rule.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 
@@ -27,6 +27,7 @@ from gitops_ctl.cli.iosxe.status import explain_config, format_config_explanatio
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
 from gitops_ctl.cli.network.status import CONTROLLER_KINDS, explain_controller_object, format_controller_explanation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, output_option, write_result
+from gitops_ctl.cli.reasons.explain import explain_word
 from gitops_ctl.cli.rollout.explain import rollout
 from gitops_ctl.cli.scheduling.explain import node, queue
 from gitops_ctl.core.clock import SystemClock
@@ -115,13 +116,9 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
     `iosxeconfig/NAME` also shows the grant, the plan, the differences from the device and the last writes.
     `netctrl/NAME` and `nccfg/NAME` show the conditions, sections, tasks and differences of a network controller.
     """
-    codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
-    codes = codes or [code for code in ErrorCode if what.lower() == code.reason.lower()]
-    if codes:
-        write_result(_build_code_result(codes[0]) if len(codes) == 1 else _build_codes_result(codes), form=output)
+    if (result := explain_word(what)) is not None:
+        write_result(result, form=output)
         return
-    if what.upper().startswith("GC") and what[2:].isdigit():
-        raise Refused(f"{what} is not an error code", code=ErrorCode.USAGE, hint="see docs/reference/errors.md")
     word, slash, rest = what.partition("/")
     for kind in (IOSXE_CONFIG, *CONTROLLER_KINDS):
         if slash and word.lower() in kind.aliases:
@@ -153,20 +150,6 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
     rows += tuple(format_config_explanation(get_object(details, "configuration")))
     rows += tuple(format_controller_explanation(get_object(details, "controller")))
     write_result(CommandResult("Explanation", details, Table(("FACT", "VALUE"), rows), (str(object_id),)), form=output)
-
-
-def _build_code_result(code: ErrorCode) -> CommandResult:
-    data: JsonObject = {"code": code.label, "slug": code.slug, "reason": code.reason, "fix": code.fix}
-    return CommandResult(
-        "Code", data, Table(("FACT", "VALUE"), tuple((k, str(v)) for k, v in data.items())), (code.label,)
-    )
-
-
-def _build_codes_result(codes: Sequence[ErrorCode]) -> CommandResult:
-    """Build the result for a reason that several codes share."""
-    table = Table(("CODE", "SLUG", "FIX"), tuple((code.label, code.slug, code.fix) for code in codes))
-    data: JsonObject = {"items": [_build_code_result(code).data for code in codes]}
-    return CommandResult("CodeList", data, table, tuple(code.label for code in codes))
 
 
 def _resolve_kind(object_id: ObjectId, served: Collection[GroupKind]) -> ObjectId:

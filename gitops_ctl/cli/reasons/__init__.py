@@ -1,0 +1,1 @@
+"""`gitops-ctl explain` for error codes, reasons and phases."""
