@@ -4,7 +4,7 @@ Nothing is accepted here. A commit above a rejected one is still verified agains
 reports every problem. Commits that a valid recovery skips are reported as such.
 """
 
-from collections.abc import Callable, Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 
@@ -23,6 +23,7 @@ from gitops_ctl.trust.recovery.search import (
     reject_misplaced_recovery,
     search_recovery,
 )
+from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
@@ -61,6 +62,7 @@ def report_history(
     cache: VerdictCache,
     policy: TrustPolicy | None = None,
     first_seen: Callable[[str], datetime] | None = None,
+    drafts: Mapping[str, Signer] | None = None,
 ) -> Iterator[CommitReport]:
     """Yield a report for each commit after the accepted one (or the root), parents first.
 
@@ -70,6 +72,7 @@ def report_history(
         cache: caches parsed policies and documents.
         policy: a policy to test, which replaces those in the history.
         first_seen: overrides the request's first-seen times, for old history.
+        drafts: unsigned commits to verify as if these people had signed them.
 
     Raises:
         NotFound, Refused: the range is missing, or the accepted commit is not a first parent.
@@ -79,6 +82,8 @@ def report_history(
         verifier = build_verifier(view, request=request, cache=cache, graph=graph, policy=policy)
         if first_seen is not None:
             verifier.scope = replace(verifier.scope, first_seen=first_seen)
+        if drafts:
+            verifier.scope = replace(verifier.scope, drafts=drafts)
         return verifier
 
     root, before = request.root.commit, find_range_start(store, request=request, cache=cache)

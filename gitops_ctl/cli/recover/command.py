@@ -1,6 +1,6 @@
 """`gitops-ctl recover`: sign one commit that reverts or ratifies rejected commits (ADR 0030).
 
-The commit is verified before the branch moves, and nothing is pushed.
+The commit is verified before it is signed and again before the branch moves. Nothing is pushed.
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -12,6 +12,7 @@ import click
 from pygit2.enums import DiffOption
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.draft_commit import find_draft_refusal
 from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.cli.prepare_change import print_file_lines
@@ -130,6 +131,13 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
     if stall.cause.is_pending:
         echo("note: the recovery counts only if `gitops-ctl status` shows that commit as rejected", err=True)
     echo("", *(f"  {line}" for line in lines), "")
+    trailer = format_trailer(base=stall.base, parent=tip)
+    listed = "\n".join(line[:200] for line in lines[:_MAX_LISTED])
+    message = f"{action} the rejected commits after {stall.base[:12]}\n\n{listed}\n\n{trailer}\n"
+    if error := find_draft_refusal(
+        checkout, stall.request, tree=plan.tree, message=message, first_seen=stall.first_seen
+    ):
+        raise _build_refusal(store, stall, plan, error)
     if plan.tree == store.links(stall.base).tree:
         echo("The files return to those of the last accepted commit.")
     else:
@@ -139,9 +147,6 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
         print_file_lines((diff.patch or "").split("\n"))
         if not is_confirmed:
             confirm("Sign this change?", hint="review the change above, then pass --yes")
-    trailer = format_trailer(base=stall.base, parent=tip)
-    listed = "\n".join(line[:200] for line in lines[:_MAX_LISTED])
-    message = f"{action} the rejected commits after {stall.base[:12]}\n\n{listed}\n\n{trailer}\n"
     commit = run_git(
         "commit-tree", "-S", "-p", tip, "-m", message, plan.tree, directory=checkout.path, hint=SIGNING_HINT
     )
@@ -167,9 +172,12 @@ def _verify(store: ObjectStore, stall: Stall, plan: RevertPlan, *, commit: str) 
     *_, report = report_history(store, request=request, cache=VerdictCache(), first_seen=stall.first_seen)
     if report.accepted is not None:
         return report.accepted
-    error = report.refused
-    assert error is not None
-    raise Refused(
+    assert report.refused is not None
+    raise _build_refusal(store, stall, plan, report.refused)
+
+
+def _build_refusal(store: ObjectStore, stall: Stall, plan: RevertPlan, error: CommitRefused) -> Refused:
+    return Refused(
         f"nothing was committed, because the recovery would be rejected: {error.message}",
         code=error.code,
         hint=_format_hint(store, stall, plan, error),

@@ -161,7 +161,10 @@ class CommitVerifier:
         if known is not None:
             return known
         times = VerificationTimes(at=self.scope.first_seen(raw.id), now=self.scope.now)
-        signer = verify_signer(self._store, raw, policy=policy, revoked=self.scope.revoked, times=times)
+        planned = self.scope.drafts.get(raw.id)
+        signer = verify_signer(
+            self._store, raw, policy=policy, revoked=self.scope.revoked, times=times, planned=planned
+        )
         return self._signers.put((raw.id, policy.digest), signer)
 
     def _verify(self, raw: RawCommit, *, step: MainlineStep) -> VerifiedCommit:

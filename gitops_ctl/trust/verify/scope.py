@@ -6,6 +6,7 @@ from datetime import datetime
 
 from gitops_ctl.trust.policy.keys import KeyOwner
 from gitops_ctl.trust.policy.model import Revocation
+from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verify.authorize import PolicyView
 from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
@@ -19,6 +20,7 @@ class VerificationScope:
         first_seen: returns the first-seen time of a commit.
         revoked: revocations that are newer than the parents' policies.
         reviews: the forge's review evidence, by merge commit.
+        drafts: who is about to sign each unsigned draft. Only `report_history`, which accepts nothing, sets it.
     """
 
     root: str
@@ -27,6 +29,7 @@ class VerificationScope:
     first_seen: Callable[[str], datetime]
     revoked: tuple[Revocation, ...] = ()
     reviews: Mapping[str, ReviewEvidence] = field(default_factory=dict)
+    drafts: Mapping[str, Signer] = field(default_factory=dict)
 
     def get_inspected(self, merge: str) -> ReviewEvidence | None:
         """Return the evidence of a merge if it includes the inspection that an adoption needs."""

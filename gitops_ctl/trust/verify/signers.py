@@ -43,6 +43,7 @@ def verify_signer(
     policy: TrustPolicy,
     revoked: Iterable[Revocation],
     times: VerificationTimes,
+    planned: Signer | None = None,
 ) -> Signer:
     """Verify a commit or tag object against one policy, and return its signer.
 
@@ -52,15 +53,23 @@ def verify_signer(
         policy: provides the trusted keys.
         revoked: revocations in addition to those in the policy.
         times: the first-seen and current times.
+        planned: who is about to sign a draft. It stands in for the signature.
 
     Raises:
         CommitRefused: its code is the verdict.
     """
+    signer = planned or _check_signature(obj, policy=policy, times=times)
+    _require_not_revoked(store, obj, signer=signer, revoked=(*policy.revoked, *revoked), at=times.at)
+    _require_committer(obj, signer=signer, policy=policy)
+    return signer
+
+
+def _check_signature(obj: RawCommit | RawTag, *, policy: TrustPolicy, times: VerificationTimes) -> Signer:
     kind = "tag object" if isinstance(obj, RawTag) else "commit"
     if obj.signature is None:
         raise CommitRefused(f"the {kind} has no signature", code=ErrorCode.UNSIGNED, commit=obj.id)
     try:
-        signer = verify_signature(
+        return verify_signature(
             obj.payload,
             signature=obj.signature,
             keys=policy.keys,
@@ -73,9 +82,6 @@ def verify_signer(
         is_by_forge = isinstance(obj, RawCommit) and obj.committer_email in _FORGE_COMMITTERS
         hint = _FORGE_KEY_HINT if is_by_forge and error.code is ErrorCode.UNKNOWN_SIGNER else error.hint
         raise CommitRefused(error.message, code=error.code, commit=obj.id, hint=hint, details=details) from error
-    _require_not_revoked(store, obj, signer=signer, revoked=(*policy.revoked, *revoked), at=times.at)
-    _require_committer(obj, signer=signer, policy=policy)
-    return signer
 
 
 def _require_not_revoked(

@@ -79,6 +79,15 @@ def test_a_recovery_that_would_be_rejected_is_not_committed_and_the_hint_works(s
     assert (scenario.verify().verdict, list_files(scenario)) == ("Accepted", set())
 
 
+@pytest.mark.parametrize(("name", "code"), [("bob", "GC1106"), ("robot", "GC1103")])
+def test_nobody_is_asked_to_sign_a_recovery_that_would_be_rejected(scenario, recover, name, code) -> None:
+    tip = scenario.repo.commit({A: config_map("a")})
+    scenario.repo.git("config", "gpg.ssh.program", "false")  # any attempt to sign would be the error
+    for flags in ([], ["--yes"]):
+        exit_code, text = recover(name, "ratify", *flags)
+        assert (exit_code, code in text, scenario.repo.head()) == (1, True, tip)
+
+
 def test_a_good_commit_that_builds_on_a_rejected_one_is_never_dropped_silently(scenario, team, recover) -> None:
     scenario.repo.commit({A: config_map("a", v="1")})
     good = scenario.repo.commit({A: config_map("a", v="2")}, signer=team["ann"])
