@@ -188,12 +188,7 @@ class SystemDirectory:
 
     def get_lock_holder(self) -> int | None:
         """Return the process id of the lock holder, or None."""
-        try:
-            stream = self._lock.open("rb")
-        except FileNotFoundError:
-            return None
-        with stream:
-            return None if _try_lock(stream, fcntl.LOCK_SH) else int(stream.read() or 0)
+        return find_lock_holder(self._lock)
 
     @contextmanager
     def lock(self) -> Iterator[None]:
@@ -211,6 +206,16 @@ class SystemDirectory:
         )
         with hold_lock(self._lock, busy=busy):
             yield
+
+
+def find_lock_holder(lock: Path) -> int | None:
+    """Return the id of the process that is in `hold_lock` for this file, or None."""
+    try:
+        stream = lock.open("rb")
+    except FileNotFoundError:
+        return None
+    with stream:
+        return None if _try_lock(stream, fcntl.LOCK_SH) else int(stream.read() or 0)
 
 
 @contextmanager

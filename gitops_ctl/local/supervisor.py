@@ -266,6 +266,16 @@ async def stop_supervisor(directory: SystemDirectory, *, timeout_s: float = 60.0
     pid = directory.get_lock_holder()
     if not pid:
         return False
+    await stop_process(pid, subject=str(directory.logs / "supervisor.log"), timeout_s=timeout_s)
+    return True
+
+
+async def stop_process(pid: int, *, subject: str, timeout_s: float = 60.0) -> None:
+    """Ask a process to end, and wait for it.
+
+    Raises:
+        TerminalError: LOCAL_SYSTEM, it did not stop in time.
+    """
     with suppress(ProcessLookupError):
         os.kill(pid, signal.SIGTERM)
     try:
@@ -273,11 +283,8 @@ async def stop_supervisor(directory: SystemDirectory, *, timeout_s: float = 60.0
             await _wait_for_exit(pid)
     except TimeoutError:
         raise TerminalError(
-            f"process {pid} did not stop within {timeout_s:g} s",
-            code=ErrorCode.LOCAL_SYSTEM,
-            subject=str(directory.logs / "supervisor.log"),
+            f"process {pid} did not stop within {timeout_s:g} s", code=ErrorCode.LOCAL_SYSTEM, subject=subject
         ) from None
-    return True
 
 
 def _is_running(pid: int) -> bool:

@@ -21,7 +21,7 @@ from gitops_ctl.cli.demo.topology.scenario import TopologyScenario
 from gitops_ctl.cli.output import echo
 from gitops_ctl.local.programs.binaries import list_assets_warnings
 
-_keep = click.option("--keep", is_flag=True, help="Keep everything running until Ctrl-C, so that you can explore it.")
+_keep = click.option("--keep", is_flag=True, help="Keep everything running until Ctrl-C or `gitops-ctl down`.")
 
 
 @click.group(invoke_without_command=True)

@@ -53,7 +53,7 @@ class DemoDriver:
     """API paths of further objects whose status helps to explain a timeout."""
 
     def __init__(self, env: DemoEnvironment, cluster: DemoCluster, repository: DemoRepository) -> None:
-        self.cluster, self.repository = cluster, repository
+        self.home, self.cluster, self.repository = env.home, cluster, repository
         self.write_line, self.client, self.git = env.write_line, cluster.client, repository.git
         team = repository.team
         self._source, self._sync = (kind.path(team.namespace, team.name) for kind in (GIT_SOURCE, SYNC))

@@ -17,6 +17,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.local.demos import get_demo_lock
 from gitops_ctl.local.manager import force_apply
 from gitops_ctl.local.processes import ProcessGroup, ProcessSpec
 from gitops_ctl.local.progress import open_progress
@@ -112,8 +113,9 @@ async def create_environment(name: str, *, write_line: Callable[[str], None]) ->
     Raises:
         BlockedError: LOCAL_BUSY, another process is running this demo.
     """
-    home, lock = get_state_home() / name, get_state_home() / f"{name}.lock"
-    hint = "wait for it to finish, or stop it with Ctrl-C in its terminal"
+    home = get_state_home() / name
+    lock, down = get_demo_lock(home), SystemDirectory(home).format_command("down")
+    hint = f"wait for it to finish, or stop it with Ctrl-C in its terminal or with `{down}`"
     busy = BlockedError("another demo is running", code=ErrorCode.LOCAL_BUSY, subject=str(lock), hint=hint)
     async with AsyncExitStack() as stack:
         stack.enter_context(hold_lock(lock, busy=busy))

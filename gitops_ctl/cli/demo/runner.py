@@ -1,13 +1,14 @@
 """Run a demo as a series of numbered steps."""
 
 import asyncio
-import shutil
+import shlex
 from collections.abc import Awaitable, Callable, Iterable
 from typing import TypeVar
 
 from gitops_ctl.cli.demo.driver import DemoDriver
 from gitops_ctl.cli.demo.environment import DemoEnvironment, create_environment
 from gitops_ctl.core.errors import GitopsError, TerminalError
+from gitops_ctl.local.state import SystemDirectory
 
 W = TypeVar("W", bound=DemoDriver)
 Step = tuple[str, Callable[[], Awaitable[None]]]
@@ -55,8 +56,14 @@ async def run_steps(steps: Iterable[Step], *, write_line: Callable[[str], None])
 async def finish_demo(demo: DemoDriver, *, command: str, keep: bool, write_line: Callable[[str], None]) -> None:
     """Print the closing message. With `keep`, wait for Ctrl-C first."""
     if keep:
-        kubectl = "kubectl" if shutil.which("kubectl") else demo.cluster.state.kubectl
+        commands = (
+            f"export KUBECONFIG={shlex.quote(str(demo.cluster.kubeconfig))}",
+            f"gitops-ctl ui -C {shlex.quote(str(demo.git.checkout))}  # see it in a browser",
+            "gitops-ctl status",
+            f"{shlex.quote(demo.cluster.state.kubectl)} get {demo.kinds} -A",
+            f"{SystemDirectory(demo.home).format_command('down')}  # stop and remove the demo",
+        )
         write_line("\nStill running; press Ctrl-C to stop. In another terminal:")
-        write_line(f"  export KUBECONFIG={demo.cluster.kubeconfig}\n  {kubectl} get {demo.kinds} -A")
+        write_line("\n".join(f"  {line}" for line in commands))
         await asyncio.Event().wait()
     write_line(f"Everything is stopped and removed. Use `{command} --keep` to leave it running.")

@@ -1,10 +1,13 @@
 """A demo runs only once at a time and leaves nothing behind except the logs of a failure."""
 
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from gitops_ctl.cli.demo.environment import create_environment
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.local.state import get_state_home
@@ -25,6 +28,35 @@ async def test_a_second_demo_is_reported_and_the_first_one_is_left_alone(name: s
     assert done.code == 1
     assert ErrorCode.LOCAL_BUSY.label in done.err
     assert "Ctrl-C" in done.err
+
+
+KEPT_DEMO = """
+import asyncio
+from gitops_ctl.cli.demo import command
+
+async def stay(env):
+    env.write_line("running")
+    await asyncio.Event().wait()
+
+command.start_campus = stay
+command.demo(["--keep"])
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_named", [False, True])
+def test_down_stops_a_kept_demo_unless_it_names_another_system(is_named: bool, tmp_path: Path) -> None:
+    home = get_state_home() / "demo"
+    with subprocess.Popen([sys.executable, "-c", KEPT_DEMO], stdout=subprocess.PIPE, text=True) as demo:
+        try:
+            assert demo.stdout is not None
+            assert demo.stdout.readline() == "running\n"
+            assert run(["down", "--directory", str(tmp_path / "other")]) == 0
+            assert (demo.poll(), home.exists()) == (None, True)
+            assert run(["down", "--purge", *(("--directory", str(home)) if is_named else ())]) == 0
+            assert (demo.poll() is not None, home.exists()) == (True, False)
+        finally:
+            demo.kill()
 
 
 async def test_nothing_of_a_killed_demo_is_there_for_the_next_one() -> None:

@@ -1,6 +1,7 @@
 """Running the steps of a demo."""
 
 import asyncio
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, cast
 
@@ -11,7 +12,10 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 
 CLUSTER = SimpleNamespace(state=SimpleNamespace(kubectl="/somewhere/kubectl"), kubeconfig="/somewhere/config")
-WORLD = cast("Any", SimpleNamespace(cluster=CLUSTER, kinds="gsync"))
+WORLD = cast(
+    "Any",
+    SimpleNamespace(cluster=CLUSTER, kinds="gsync", home=Path("/demo"), git=SimpleNamespace(checkout="/my clone")),
+)
 
 
 async def nothing() -> None:
@@ -41,7 +45,9 @@ async def test_all_of_it_stays_until_a_user_ends_it() -> None:
         await asyncio.sleep(0)
     assert told[0].startswith("\nStill running")
     assert "export KUBECONFIG=/somewhere/config" in told[1]
-    assert "get gsync -A" in told[1]
+    assert "/somewhere/kubectl get gsync -A" in told[1]
+    assert "gitops-ctl ui -C '/my clone'" in told[1]
+    assert "gitops-ctl down --directory /demo" in told[1]
     assert not staying.done()
     staying.cancel()
     await asyncio.gather(staying, return_exceptions=True)
