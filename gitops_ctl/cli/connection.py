@@ -1,6 +1,7 @@
 """Cluster options shared by commands, and a client that lives as long as one command."""
 
 import asyncio
+import os
 import re
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import asynccontextmanager, contextmanager
@@ -9,8 +10,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, TypeVar
 
 import click
+from click.core import ParameterSource
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.checkout_cluster import CheckoutCluster, read_checkout_cluster
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Refused, Unavailable
@@ -75,15 +78,27 @@ def validate_namespace(namespace: str) -> str:
 
 def cluster_options(function: _FunctionT) -> _FunctionT:
     """Add `--kubeconfig`, `--context` and `-n/--namespace` to a command."""
-    help_text = "Namespace. Commands that list objects default to all namespaces."
-    option = click.option(
-        "-n",
-        "--namespace",
-        default="",
-        help=help_text,
-        callback=lambda _context, _option, value: validate_namespace(value),
-    )
+    help_text = "Namespace. Default: the one that `onboard` used here; otherwise lists cover all namespaces."
+    option = click.option("-n", "--namespace", default="", help=help_text, callback=_choose_namespace)
     return kubeconfig_options(option(function))
+
+
+def _choose_namespace(context: click.Context, _option: click.Parameter, value: str) -> str:
+    if context.get_parameter_source("namespace") is ParameterSource.DEFAULT:
+        # click handles the options on the command line before those with a default.
+        given = {name: value for name, value in context.params.items() if isinstance(value, (str, Path))}
+        if not given.keys() & {"kubeconfig", "context"} and (recorded := _find_checkout_cluster()):
+            value = recorded.namespace
+    return validate_namespace(value)
+
+
+def _find_checkout_cluster() -> CheckoutCluster | None:
+    """Return the cluster that `onboard` recorded in the command's checkout, unless KUBECONFIG names one."""
+    if os.environ.get("KUBECONFIG"):
+        return None
+    context = click.get_current_context(silent=True)
+    directory = context.params.get("directory") if context else None
+    return read_checkout_cluster(directory if isinstance(directory, Path) else Path())
 
 
 def kubeconfig_options(function: _FunctionT) -> _FunctionT:
@@ -93,7 +108,7 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
         click.option(
             "--kubeconfig",
             type=click.Path(exists=True, dir_okay=False, path_type=Path),
-            help="Kubeconfig file. Default: KUBECONFIG or ~/.kube/config.",
+            help="Kubeconfig file. Default: KUBECONFIG, the cluster that `onboard` used here, or ~/.kube/config.",
         ),
     ):
         function = option(function)
@@ -104,7 +119,10 @@ async def load_cluster_config(target: ClusterTarget) -> "ClusterConfig":
     """Load the user's kubeconfig without contacting the cluster. Exec plugins may run."""
     from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
 
-    return await load_cluster(target.kubeconfig, context=target.context, allow_exec=True)
+    kubeconfig, context = target.kubeconfig, target.context
+    if not (kubeconfig or context) and (recorded := _find_checkout_cluster()):
+        kubeconfig, context = recorded.require_kubeconfig(), recorded.context or None
+    return await load_cluster(kubeconfig, context=context, allow_exec=True)
 
 
 @asynccontextmanager

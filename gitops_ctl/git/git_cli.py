@@ -37,6 +37,13 @@ def read_git_config(name: str, *, directory: Path) -> str:
     return _query_git("config", "--get", name, directory=directory).decode(errors="replace").removesuffix("\n")
 
 
+def read_local_git_section(section: str, *, directory: Path) -> dict[str, str]:
+    """Return one section of the repository's own settings, by lower-case name; nothing outside of a repository."""
+    found = _query_git("config", "--local", "--null", "--get-regexp", rf"^{section}\.", directory=directory)
+    entries = (os.fsdecode(entry).partition("\n") for entry in found.split(b"\0") if entry)
+    return {name.removeprefix(f"{section}."): value for name, _, value in entries}
+
+
 def run_git(*arguments: str, directory: Path, hint: str = "") -> str:
     """Run a command with the user's settings and return its output. It has no timeout, because signing may prompt.
 

@@ -44,7 +44,6 @@ from gitops_ctl.bootstrap.update import (
 from gitops_ctl.cli.connection import (
     ClusterTarget,
     connect,
-    load_cluster_config,
     require_namespace,
     run_async,
     validate_name,
@@ -62,6 +61,7 @@ from gitops_ctl.git.remote.transport import ChildTransport, Credentials
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import find_entry
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import load_cluster
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.local.manager import PRODUCT_MANAGER, load_product_objects, wait_until_established
@@ -289,7 +289,8 @@ async def _bootstrap(settings: BootstrapOptions) -> None:
         # These two are written last, so validate them before anything is changed.
         parse_git_source(build_git_source(tenant))
         parse_sync(build_sync(tenant))
-        cluster = await load_cluster_config(settings.target)
+        # Not the cluster that `onboard` recorded: this command is how a repository gets another one.
+        cluster = await load_cluster(settings.target.kubeconfig, settings.target.context, allow_exec=True)
         echo(*root.format_lines(), f"cluster        {cluster.host}", f"  namespace    {tenant.namespace}")
         _warn_if_path_missing(root, path=tenant.path)
         echo("", "Earlier history is not verified: all later trust rests on this commit and this digest.")

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any, Final
 
 import click
+from click.core import ParameterSource
 from lxml import etree
 
 from gitops_ctl.api import patterns
@@ -109,6 +110,8 @@ def _find_release(native: etree._Element | None) -> str:
 def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | None, str]:
     """Return the configuration, and the platform if the source shows it."""
     given = [f"--{name.replace('_', '-')}" for name in ("from_xml", "namespace", "address") if source[name]]
+    if len(given) > 1 and click.get_current_context().get_parameter_source("namespace") is ParameterSource.DEFAULT:
+        given = [name for name in given if name != "--namespace"]  # it is the checkout's
     if len(given) != 1:
         raise click.UsageError("give one of --namespace (the CiscoDevice in a cluster), --address and --from-xml")
     login = {name: source[name] for name in _LOGIN_OPTIONS}

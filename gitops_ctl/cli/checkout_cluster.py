@@ -1,0 +1,50 @@
+"""The cluster that `onboard` used for a checkout, so that later commands there need no options.
+
+It is kept in the section `gitops-ctl` of the checkout's Git configuration, which a clone does not copy.
+"""
+
+import os
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.git.git_cli import read_local_git_section, run_git
+
+_SECTION: Final = "gitops-ctl"
+
+
+@dataclass(frozen=True, slots=True)
+class CheckoutCluster:
+    """A kubeconfig file with its context, and the namespace of the checkout's devices."""
+
+    kubeconfig: Path
+    context: str
+    namespace: str
+
+    def require_kubeconfig(self) -> Path:
+        """Return the file. If it is gone, no other cluster takes its place."""
+        if not os.path.isfile(self.kubeconfig):
+            raise BlockedError(
+                "the system that `onboard` used for this checkout no longer exists",
+                code=ErrorCode.CLUSTER_UNREACHABLE,
+                subject=str(self.kubeconfig),
+                hint=f"run `gitops-ctl onboard` again, or forget it with `git config --remove-section {_SECTION}`",
+            )
+        return self.kubeconfig
+
+
+def read_checkout_cluster(directory: Path) -> CheckoutCluster | None:
+    """Return what is recorded in the checkout that contains `directory`."""
+    values = read_local_git_section(_SECTION, directory=directory)
+    if not values.get("kubeconfig"):
+        return None
+    return CheckoutCluster(Path(values["kubeconfig"]), values.get("context", ""), values.get("namespace", ""))
+
+
+def record_checkout_cluster(directory: Path, cluster: CheckoutCluster) -> None:
+    """Record the cluster in the checkout that contains `directory`."""
+    values = {"kubeconfig": str(cluster.kubeconfig), "context": cluster.context, "namespace": cluster.namespace}
+    for name, value in values.items():
+        run_git("config", "--local", f"{_SECTION}.{name}", value, directory=directory)
