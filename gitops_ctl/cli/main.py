@@ -27,15 +27,15 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "approve": ("gitops_ctl.cli.commands.approve:approve", "Write an approval into a checkout, for you to sign."),
     "bootstrap": (
         "gitops_ctl.cli.commands.bootstrap:bootstrap",
-        "Create a GitSource with a pinned trust root, and its Sync.",
+        "Tell the controller which repository to follow and trust.",
     ),
-    "check": ("gitops_ctl.cli.commands.check:check", "Validate the documents of a checkout, without a cluster."),
+    "check": ("gitops_ctl.cli.commands.check:check", "Validate the data and documents of a checkout, offline."),
     "cni": (
         "gitops_ctl.cli.commands.cni:cni",
         "Prepare a migration between kube-proxy and Cilium.",
     ),
     "completion": ("gitops_ctl.cli.commands.completion:completion", "Print a shell completion script."),
-    "consent": ("gitops_ctl.cli.commands.consent:consent", "Write a consent into a checkout, for you to sign."),
+    "consent": ("gitops_ctl.cli.commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
     "demo": ("gitops_ctl.cli.demo.command:demo", "Run a demo on this machine."),
     "diff": ("gitops_ctl.cli.commands.diff:diff", "Show what a checkout would change in the cluster."),
     "down": ("gitops_ctl.cli.commands.up:down", "Stop the local system that `up` started."),
@@ -53,7 +53,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "gitops_ctl.cli.migrate.command:migrate",
         "Write Syncs for the Flux and Argo CD objects of a checkout.",
     ),
-    "nac": ("gitops_ctl.cli.nac.command:nac", "Resolve, inspect and import Network as Code data for IOS-XE devices."),
+    "nac": ("gitops_ctl.cli.nac.command:nac", "Compare, resolve and import Network as Code data."),
     "notify-test": (
         "gitops_ctl.cli.commands.notify_test:notify_test",
         "Send a test message to notification endpoints.",
@@ -66,7 +66,10 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "gitops_ctl.cli.commands.propose:propose",
         "Reopen a pull request that was declined or reverted.",
     ),
-    "reconcile": ("gitops_ctl.cli.commands.control:reconcile", "Reconcile a GitSource, Sync or IOSXEConfig now."),
+    "reconcile": (
+        "gitops_ctl.cli.commands.control:reconcile",
+        "Fetch a repository, apply a Sync or compare a switch now.",
+    ),
     "recover": ("gitops_ctl.cli.recover.command:recover", "Revert or ratify rejected commits, without a force push."),
     "render": ("gitops_ctl.cli.render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
     "report": ("gitops_ctl.cli.commands.report:report", "Write the current state as a self-contained HTML page."),
@@ -79,12 +82,12 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "schema": ("gitops_ctl.cli.commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
     "status": (
         "gitops_ctl.cli.commands.status:status",
-        "Show the status of sources, Syncs and everything they drive.",
+        "Show the state of repositories, switches and rollouts.",
     ),
     "suspend": ("gitops_ctl.cli.commands.control:suspend", "Suspend a GitSource or Sync."),
-    "trust": ("gitops_ctl.cli.commands.trust:trust", "Create, extend, show and test a trust policy."),
+    "trust": ("gitops_ctl.cli.commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
     "ui": ("gitops_ctl.cli.ui.command:ui", "Serve a live, read-only web view on this machine."),
-    "up": ("gitops_ctl.cli.commands.up:up", "Start a Kubernetes control plane on this machine."),
+    "up": ("gitops_ctl.cli.commands.up:up", "Run the controller on this machine, without a cluster."),
     "verify": (
         "gitops_ctl.cli.commands.verify:verify",
         "Verify the commits of a checkout, or the hashes of a rollout plan.",
@@ -94,6 +97,18 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "gitops_ctl.cli.run.cluster_worker:worker",
         "Run a worker, which holds device or cluster credentials.",
     ),
+}
+
+# The sections of `--help`, with their commands in the order of use.
+SECTIONS: Mapping[str, tuple[str, ...]] = {
+    "Get started": ("demo", "lab", "onboard", "up", "down"),
+    "Change switches": ("commit", "follow", "nac", "check", "consent"),
+    "See what happens": ("status", "ui", "explain", "events", "report"),
+    "Decide who may change what": ("trust", "verify", "recover"),
+    "Upgrade switch software": ("plan", "approve", "rollout"),
+    "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni"),
+    "Operate": ("reconcile", "suspend", "resume", "propose", "notify-test", "manager", "worker"),
+    "Set up your tools": ("schema", "completion", "version"),
 }
 
 
@@ -112,8 +127,10 @@ class LazyGroup(click.Group):
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        with formatter.section("Commands"):
-            formatter.write_dl([(name, COMMANDS[name][1]) for name in self.list_commands(ctx)])
+        width = max(map(len, COMMANDS))
+        for title, names in SECTIONS.items():
+            with formatter.section(title):
+                formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names if name in COMMANDS])
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
         names = [name for name in self.list_commands(ctx) if name.startswith(incomplete)]
@@ -126,7 +143,7 @@ class LazyGroup(click.Group):
 @click.version_option(__version__, prog_name=PROGRAM)
 @click.option("--no-color", is_flag=True, help="Disable colored output, as NO_COLOR does.")
 def cli(no_color: bool) -> None:
-    """A GitOps controller for networks and the Kubernetes clusters next to them, driven by signed commits."""
+    """Configure switches, and the Kubernetes clusters next to them, from signed Git commits."""
     if no_color:
         os.environ["NO_COLOR"] = "1"
 

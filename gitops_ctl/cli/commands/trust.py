@@ -13,7 +13,7 @@ from gitops_ctl.cli.commands.trust_test import test
 from gitops_ctl.cli.history import find_checkout_root, open_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.policy_template import NamedKey, read_git_signing_key, read_keys, render_initial_policy
-from gitops_ctl.cli.setup.trust_add import add
+from gitops_ctl.cli.setup.trust_edit import add, add_key, add_person, add_rule
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -55,7 +55,7 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
     """Write an initial trust policy.
 
     The given people may edit, delete, consent, merge and change the policy. Verbs that act on devices are not granted;
-    the header of the file lists them. Without --key, the person and key come from the git settings user.name,
+    `trust add-rule` does that. Without --key, the person and key come from the git settings user.name,
     user.email and user.signingKey.
     """
     policy_path = normalize_repository_path(policy_path)
@@ -110,8 +110,8 @@ def show(revision: str | None, policy_path: str, directory: Path, output: Output
         echo(f"warning: {message}; {hint}", err=True)
 
 
-trust.add_command(add)
-trust.add_command(test)
+for _command in (add, add_key, add_person, add_rule, test):
+    trust.add_command(_command)
 
 
 def _build_result(policy: TrustPolicy, *, commit: str, lockout: str) -> CommandResult:

@@ -11,7 +11,7 @@ from gitops_ctl.documents.pointer import parse_pointer
 
 
 def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
-    """Apply an `add` edit of a new key, or of the end of a list (`-`), in either style.
+    """Apply an `add` edit of a new key, or of a list item (an index or `-`), in either style.
 
     Raises:
         SpliceRefused: the edit is not possible, or would change more than that field, as through an anchor.
@@ -27,7 +27,7 @@ def splice_addition(text: bytes, edit: YamlEdit) -> bytes:
     for step in steps:
         container = container[int(step) if isinstance(container, list) else step]
     if isinstance(container, list):
-        container.append(edit.after)
+        container.insert(len(container) if last == "-" else int(last), edit.after)
     else:
         container[last] = edit.after
     inserted = _insert(source, node, key=last, value=edit.after)
@@ -55,5 +55,8 @@ def _insert(source: str, node: yaml.CollectionNode, *, key: str, value: JsonValu
     if not node.value:
         position = node.end_mark.index - 1
         return source[:position] + item + source[position:]
+    if is_list and key != "-" and int(key) < len(node.value):
+        position = node.value[int(key)].start_mark.index
+        return f"{source[:position]}{item}, {source[position:]}"
     position = (node.value[-1] if is_list else node.value[-1][1]).end_mark.index
     return f"{source[:position]}, {item}{source[position:]}"

@@ -3,7 +3,7 @@
 Only shadowing that is evident from the patterns is reported, so there are no false warnings. It rejects no commit.
 """
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from gitops_ctl.documents.single_upgrade import UPGRADE
@@ -27,10 +27,15 @@ def find_ineffective_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, st
 def find_shadowed_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
     """Yield each rule whose verbs are all covered by earlier rules, with a message that names them."""
     for index, rule in enumerate(policy.rules):
-        wider = [other for other in policy.rules[:index] if other.verbs & rule.verbs and _covers(other, rule)]
+        wider = list_wider_rules(rule, policy.rules[:index])
         if rule.verbs <= {verb for other in wider for verb in other.verbs}:
             earlier = " and ".join(f"rule {other.number}" for other in wider)
             yield rule, f"{rule} never applies: it is shadowed by {earlier}"
+
+
+def list_wider_rules(rule: PolicyRule, others: Iterable[PolicyRule]) -> list[PolicyRule]:
+    """Return the rules that match everything that `rule` matches, for at least one of its verbs."""
+    return [other for other in others if other.verbs & rule.verbs and _covers(other, rule)]
 
 
 def _covers(wide: PolicyRule, narrow: PolicyRule) -> bool:

@@ -73,7 +73,7 @@ def authorize_change(
     rule = view.policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
     denial = _Denial(change, view=view, rule=rule, commit=commit)
     if rule is None:
-        raise denial.build("no policy rule grants this verb here")
+        raise denial.build("no policy rule grants this verb here", hint=_format_rule_hint(change))
     if view.by_reviews and change.verb in FORGE_GATED_VERBS and not is_allowed_in_forge_merge(view.policy, change.verb):
         raise denial.build(f"a forge merge may carry {change.verb} only if merges.allowVerbs lists it")
     eligible = [person for person in view.persons if view.policy.has_role(person, rule.roles)]
@@ -145,6 +145,14 @@ def _is_held_instead(change: ClassifiedChange) -> bool:
     A consent may be committed before the change that it covers.
     """
     return change.verb in CONSENT_VERBS and change.kind != CONSENT_KIND
+
+
+def _format_rule_hint(change: ClassifiedChange) -> str:
+    scope = f" --kind {change.kind}" if change.kind else ""
+    return (
+        f"commit the result of `gitops-ctl trust add-rule --verb {change.verb}{scope} --role ROLE` first, and make "
+        "this change after it; a rule does not cover earlier commits"
+    )
 
 
 def _format_review_hint(view: PolicyView, rule: PolicyRule) -> str:

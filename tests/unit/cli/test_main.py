@@ -135,6 +135,11 @@ def test_every_listed_command_can_be_loaded_and_has_the_name_of_its_entry() -> N
         assert command.name == name
 
 
+def test_each_command_is_in_one_section_of_the_help() -> None:
+    listed = [name for names in main.SECTIONS.values() for name in names if name in main.COMMANDS]
+    assert sorted(listed) == sorted(main.COMMANDS)
+
+
 def test_help_imports_no_command_and_nothing_slow() -> None:
     script = (
         "import sys; from gitops_ctl.cli.main import run; run(['--help'])\nprint(*sorted(sys.modules), file=sys.stderr)"

@@ -1,4 +1,4 @@
-"""`gitops-ctl init` and `gitops-ctl trust add`, offline."""
+"""`gitops-ctl init` and the `gitops-ctl trust` commands that edit a policy, offline."""
 
 import json
 import os
@@ -133,4 +133,52 @@ def test_trust_add_edits_json_and_flow_style_but_no_list_that_two_roles_share(sc
 def test_trust_add_writes_nothing_that_makes_the_policy_invalid(scenario, name, key, role) -> None:
     keys = ["--key", f"{usual_team()[key].path}.pub"] if key else []
     assert run(["trust", "add", name, *keys, "--role", role]) == 1
+    assert scenario.repo.git("status", "--porcelain") == ""
+
+
+def test_add_person_and_add_key_do_not_mistake_one_person_for_another(scenario) -> None:
+    key = f"{usual_team()['bob'].path}.pub"
+    assert run(["trust", "add-person", "ann", "--key", key, "--role", "author"]) == 1
+    assert run(["trust", "add-key", "bob", key]) == 1
+    assert scenario.repo.git("status", "--porcelain") == ""
+    assert [run(["trust", "add-person", "bob", "--key", key, "--role", "author"]) for _ in range(2)] == [2, 0]
+    assert run(["trust", "add-key", "bob", f"{usual_team()['new'].path}.pub"]) == 2
+    assert len(load_policy(Path(POLICY_PATH).read_bytes()).fingerprints["bob"]) == 2
+
+
+@pytest.mark.parametrize("style", ["indented", "trust init", "JSON"])
+def test_add_rule_decides_where_it_applies_in_any_layout(scenario, capsys, style) -> None:
+    file, team = Path(POLICY_PATH), usual_team()
+    if style == "JSON":
+        file.write_text(team.policy())
+    elif style == "trust init":
+        assert (
+            run(["trust", "init", "--force", *(f"--key={name}={team[name].path}.pub" for name in ("ann", "adm"))]) == 0
+        )
+    site = ["trust", "add-rule", "--verb", "edit", "--path", "clusters/east/**", "--role", "east", "--member", "adm"]
+    devices = ["trust", "add-rule", "--verb", "topology", "--kind", "ciscodevice", "--role", "author"]
+    assert [run(command) for command in (site, site, devices)] == [2, 0, 2]
+    assert "takes edit from ann" in capsys.readouterr().out
+    questions = (
+        "adm edit clusters/east/a",
+        "ann edit clusters/east/a",
+        "ann edit clusters/a",
+        "ann topology a --kind CiscoDevice.cisco.vk",
+    )
+    assert [run(["trust", "test", *question.split()]) for question in questions] == [0, 1, 0, 0]
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        "--verb edit --role owner",
+        "--verb edit --role east --member nobody",
+        "--verb edit --verb consent --role approver",
+        f"--verb trust --path {POLICY_PATH} --kind TrustPolicy.gitops-ctl.dev --role approver",
+        "--verb merge --path east/** --role author",
+    ],
+    ids=["unknown role", "unknown member", "replaces a rule", "locks everyone out", "invalid rule"],
+)
+def test_add_rule_writes_nothing_harmful(scenario, options) -> None:
+    assert run(["trust", "add-rule", *options.split()]) == 1
     assert scenario.repo.git("status", "--porcelain") == ""

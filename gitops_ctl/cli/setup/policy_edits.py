@@ -1,0 +1,91 @@
+"""Add people, keys, roles and rules to the text of a trust policy, keeping its comments and layout."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from functools import reduce
+
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
+from gitops_ctl.documents.edit.editor import YamlEdit, read_documents
+from gitops_ctl.documents.edit.flow import splice_addition
+from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.trust.policy.parser import load_policy
+from gitops_ctl.trust.policy.shadowed_rules import find_shadowed_rules, list_wider_rules
+
+
+def add_person(
+    text: bytes,
+    name: str,
+    *,
+    keys: Sequence[JsonObject] = (),
+    roles: Sequence[str] = (),
+    emails: Sequence[str] = (),
+    accounts: Sequence[str] = (),
+) -> bytes:
+    """Return the policy with the person and whatever of this they lack. A missing role is created.
+
+    Raises:
+        SpliceRefused: the text cannot be edited in place.
+    """
+    index, policy = _read_policy(text)
+    lists: dict[str, Sequence[JsonValue]] = {"emails": emails, "forgeAccounts": accounts, "keys": keys}
+    return reduce(splice_addition, _build_person_edits(policy, index=index, name=name, lists=lists, roles=roles), text)
+
+
+def add_rule(text: bytes, rule: JsonObject, *, policy_path: str) -> bytes:
+    """Return the policy with the rule, placed before the first wider rule for one of its verbs.
+
+    Raises:
+        Refused: the rule is invalid, or an existing rule would never apply again.
+        SpliceRefused: the text cannot be edited in place.
+    """
+    index, policy = _read_policy(text)
+    if rule in get_objects(policy, "rules"):
+        return text
+    appended = splice_addition(text, YamlEdit(index, "/rules/-", "add", after=rule))
+    *rules, added = load_policy(appended, path=policy_path).rules
+    wider = list_wider_rules(added, rules)
+    if not wider:
+        return appended
+    changed = splice_addition(text, YamlEdit(index, f"/rules/{wider[0].number - 1}", "add", after=rule))
+    known = {old.number for old, _ in find_shadowed_rules(load_policy(text, path=policy_path))}
+    for shadowed, _ in find_shadowed_rules(load_policy(changed, path=policy_path)):
+        number = shadowed.number - (shadowed.number > wider[0].number)
+        if number not in known:
+            raise Refused(
+                f"{rules[number - 1]} would never apply again, because the first rule that matches decides",
+                code=ErrorCode.USAGE,
+                subject=policy_path,
+                hint="give people its role with `gitops-ctl trust add NAME --role ROLE`, or edit that rule",
+            )
+    return changed
+
+
+def _read_policy(text: bytes) -> tuple[int, JsonObject]:
+    return next((index, obj) for index, obj in enumerate(read_documents(text)) if isinstance(obj, dict))
+
+
+def _build_person_edits(
+    policy: JsonObject, *, index: int, name: str, lists: Mapping[str, Sequence[JsonValue]], roles: Sequence[str]
+) -> Iterator[YamlEdit]:
+    people = get_objects(policy, "people")
+    position = next((number for number, person in enumerate(people) if get_str(person, "name") == name), None)
+    given = {field: _remove_known(values, known=()) for field, values in lists.items() if values}
+    if position is None:
+        yield YamlEdit(index, "/people/-", "add", after={"name": name, **given})
+    else:
+        for field, values in given.items():
+            if field not in people[position]:
+                yield YamlEdit(index, f"/people/{position}/{field}", "add", after=values)
+                continue
+            for value in _remove_known(values, known=get_list(people[position], field)):
+                yield YamlEdit(index, f"/people/{position}/{field}/-", "add", after=value)
+    for role in dict.fromkeys(roles):
+        if role not in get_object(policy, "roles"):
+            yield YamlEdit(index, format_pointer(("roles", role)), "add", after=[name])
+        elif name not in get_list(policy, "roles", role):
+            yield YamlEdit(index, format_pointer(("roles", role, "-")), "add", after=name)
+
+
+def _remove_known(values: Sequence[JsonValue], *, known: Sequence[JsonValue]) -> list[JsonValue]:
+    return [value for number, value in enumerate(values) if value not in known and value not in values[:number]]
