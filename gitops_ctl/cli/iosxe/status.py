@@ -69,10 +69,22 @@ def summarize_config(obj: JsonObject) -> JsonObject:
         "driftPolicy": get_str(obj, "spec", "driftPolicy"),
         "phase": get_str(status, "phase", default="Pending"),
         "grant": _get_current_grant(obj),
-        "differences": list(get_objects(status, "drift", "entries")),
+        **_describe_write(obj),
         "differenceCount": get_int(status, "drift", "total"),
         "conditions": list(get_objects(status, "conditions")),
     }
+
+
+def _describe_write(obj: JsonObject) -> JsonObject:
+    status = get_object(obj, "status")
+    plan = get_object(status, "plan")
+    if not any(
+        (get_objects(status, "drift", "entries"), status.get("cli"), plan.get("blockers"), status.get("unsaved"))
+    ):
+        return {"differences": [], "changes": [], "notes": []}
+    from gitops_ctl.cli.iosxe.differences import describe_write  # noqa: PLC0415  it loads the mapping tables
+
+    return describe_write(obj)
 
 
 def is_config_pending(summary: JsonObject) -> bool:
@@ -82,24 +94,39 @@ def is_config_pending(summary: JsonObject) -> bool:
 
 def format_config_details(summary: JsonObject) -> Iterator[str]:
     """Yield the lines below the table of `status`: the first differences between Git and the device."""
-    total = get_int(summary, "differenceCount")
-    if not total:
+    lines, notes = [get_str(change, "line") for change in get_objects(summary, "changes")], get_list(summary, "notes")
+    if not lines and not notes:
         return
     namespace, name = get_str(summary, "namespace"), get_str(summary, "name")
-    shown = get_objects(summary, "differences")[:_STATUS_DRIFT_ENTRIES]
-    yield from ("", f"{IOSXE_CONFIG.name}/{namespace}/{name}: {total} different on the device")
-    yield from (f"  {_format_difference(entry)}" for entry in shown)
-    if total > len(shown):
-        yield f"  and {total - len(shown)} more; see `gitops-ctl explain iosxeconfig/{name} -n {namespace}`"
+    subject = "enforcing would send" if get_str(summary, "driftPolicy") != "revert" else "differs from Git"
+    yield from ("", f"{IOSXE_CONFIG.name}/{namespace}/{name}: {subject} (device -> Git)")
+    yield from (f"  ! {note}" for note in notes)
+    # A secret is never among the lines that are left out.
+    secrets = {
+        get_str(change, "line") for change in get_objects(summary, "changes") if "secret" in get_str(change, "note")
+    }
+    shown = [line for position, line in enumerate(lines) if position < _STATUS_DRIFT_ENTRIES or line in secrets]
+    yield from (f"  {line}" for line in shown)
+    if len(lines) > len(shown):
+        yield f"  and {len(lines) - len(shown)} more; see `gitops-ctl explain iosxeconfig/{name} -n {namespace}`"
 
 
 def explain_config(obj: JsonObject) -> JsonObject:
     """Return what `explain` adds for an IOSXEConfig."""
     summary, status = summarize_config(obj), get_object(obj, "status")
     return {
-        **{name: summary[name] for name in ("device", "driftPolicy", "ready", "reason", "message")},
+        **{name: summary[name] for name in ("device", "driftPolicy", "ready", "reason", "message", "changes", "notes")},
         **{name: status[name] for name in _EXPLAINED_FIELDS if name in status},
+        **_name_kept_values(obj),
     }
+
+
+def _name_kept_values(obj: JsonObject) -> JsonObject:
+    if not any(get_list(obj, "status", name) for name in ("rewritten", "retained")):
+        return EMPTY
+    from gitops_ctl.cli.iosxe.differences import name_kept_values  # noqa: PLC0415  it loads the mapping tables
+
+    return name_kept_values(obj)
 
 
 def format_config_explanation(explanation: JsonObject) -> Iterator[tuple[str, str]]:
@@ -122,16 +149,14 @@ def format_config_explanation(explanation: JsonObject) -> Iterator[tuple[str, st
 def _format_device_state(explanation: JsonObject) -> Iterator[tuple[str, str]]:
     for family in get_objects(explanation, "families"):
         yield "key", f"{get_str(family, 'name')}: {get_str(family, 'state')}"
-    entries = get_objects(explanation, "drift", "entries")
-    yield from (("difference", _format_difference(entry)) for entry in entries)
-    if (more := get_int(explanation, "drift", "total") - len(entries)) > 0:
-        yield "difference", f"and {more} more"
+    yield from (("difference", get_str(change, "line")) for change in get_objects(explanation, "changes"))
+    yield from (("note", str(note)) for note in get_list(explanation, "notes"))
     for entry in get_objects(explanation, "rewritten"):
         yield (
             "rewritten",
-            f"{get_str(entry, 'pointer')}: the device keeps it as {get_str(entry, 'observed') or 'its default'}",
+            f"{get_str(entry, 'key')}: the device keeps it as {get_str(entry, 'observed') or 'its default'}",
         )
-    yield from (("retained", str(path)) for path in get_list(explanation, "retained"))
+    yield from (("retained", str(path)) for path in get_list(explanation, "retainedKeys"))
     for block in get_objects(explanation, "cli"):
         yield "cli", f"{get_str(block, 'name')}: {get_str(block, 'state')} (not compared with the device)"
     for record in get_objects(explanation, "history"):
@@ -171,15 +196,3 @@ def _format_verdict(state: str, part: JsonObject) -> str:
 def _format_counts(part: JsonObject) -> str:
     counts = get_object(part, "counts")
     return ", ".join(f"{count} {operation}" for operation, count in counts.items() if count) or "no changes"
-
-
-def _format_difference(entry: JsonObject) -> str:
-    path, action = get_str(entry, "pointer") or get_str(entry, "path"), get_str(entry, "operation")
-    sides = {"desired": "Git has", "observed": "device has"}
-    if get_bool(entry, "restores"):
-        action, sides["desired"] = "restore", "device had"
-    elif get_bool(entry, "unverified"):
-        action = "unverified"
-    values = ", ".join(f"{side} {entry[field]}" for field, side in sides.items() if field in entry)
-    location = f" ({get_str(entry, 'location')})" if "location" in entry else ""
-    return f"{action} {path}{location}" + (f": {values}" if values else "")

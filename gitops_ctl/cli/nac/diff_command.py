@@ -2,20 +2,20 @@
 
 from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Final, TypeVar
+from typing import Any, Final, TypeVar, cast
 
 import click
 
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
 from gitops_ctl.cli.nac.revisions import load_commit, load_work_tree
-from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
+from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
-from gitops_ctl.iosxe.explain.text import fold_diffs, format_diff, name_devices
+from gitops_ctl.iosxe.explain.text import DiffForm
 from gitops_ctl.nac.device import build_object_name
 
 EXIT_DIFFERENT: Final = 2
@@ -32,9 +32,14 @@ _Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
 @click.option("--observed", is_flag=True, help="Compare each IOSXEConfig in the cluster with its device, as last read.")
 @cluster_options
 @click.option("--no-fold", is_flag=True, help="List each device separately, even if several have the same change.")
-@click.option("-o", "--output", type=click.Choice(["json", "yaml", "name"]), help="Output format.")
+@click.option(
+    "-o",
+    "--output",
+    type=click.Choice(["yang", "json", "yaml", "name"]),
+    help="Output format. Default: the keys of the data.",
+)
 def command(device: str | None, observed: bool, no_fold: bool, output: str | None, **options: Any) -> int:
-    """Show the leaves that change on each device between two revisions, or that differ on the devices now.
+    """Show what changes on each device between two revisions, or what differs on the devices now.
 
     Raw data in the working tree is resolved first, so an edit shows before `nac resolve` has written it.
     Exit code 0: no difference; 2: differences; 1: something could not be compared.
@@ -49,18 +54,24 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
 
         objects = run_async(fetch_observations(target, options["directory"]))
         selected = _select(objects, device, target.namespace, where="the cluster")
-        diffs = [diff for diff in selected if diff.notes or diff.changes or diff.error]
+        diffs = [diff for diff in selected if not diff.is_empty]
     else:
-        diffs = _compare_revisions(options["directory"], options["old"], options["new"], device, target.namespace)
-    _write(diffs, output=output, fold=not no_fold)
+        diffs = compare_revisions(
+            options["directory"], options["old"], options["new"], device=device, namespace=target.namespace
+        )
+    if output in ("json", "yaml", "name"):
+        write_diffs(diffs, form=OutputFormat(output))
+    else:
+        print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold)
     if any(diff.error for diff in diffs):
         return 1
     return EXIT_DIFFERENT if diffs else 0
 
 
-def _compare_revisions(
-    directory: Path, old: str | None, new: str | None, device: str | None, namespace: str
+def compare_revisions(
+    directory: Path, old: str | None = None, new: str | None = None, *, device: str | None = None, namespace: str = ""
 ) -> list[DeviceDiff]:
+    """Return the devices that differ between two revisions; by default between HEAD and the working tree."""
     with open_checkout(directory) as checkout:
         is_first_commit = old is None and checkout.repository.head_is_unborn
         before = [] if is_first_commit else load_commit(checkout, old or "HEAD")
@@ -86,42 +97,3 @@ def _select(items: Sequence[_Item], device: str | None, namespace: str, *, where
         )
         raise NotFound(f"there is no IOSXEConfig{f' for the device {device}' if device else ''} in {where}", hint=hint)
     return matches
-
-
-def _write(diffs: Sequence[DeviceDiff], *, output: str | None, fold: bool) -> None:
-    names = name_devices(diffs)
-    if output is not None:
-        data: JsonObject = {"devices": [_diff_to_json(diff) for diff in diffs]}
-        write_result(CommandResult("NacDiff", data, Table((), ()), tuple(names)), form=OutputFormat(output))
-        return
-    groups = (
-        fold_diffs(diffs) if fold else [([name], format_diff(diff)) for name, diff in zip(names, diffs, strict=True)]
-    )
-    for devices, lines in groups:
-        echo(f"{', '.join(devices)}:", *(f"  {line}" for line in lines), "")
-    failed = sum(bool(diff.error) for diff in diffs)
-    count = len(diffs) - failed
-    summary = "1 device differs" if count == 1 else f"{count or 'No'} devices differ"
-    echo(f"{summary}; {failed} could not be compared." if failed else f"{summary}.")
-
-
-def _diff_to_json(diff: DeviceDiff) -> JsonObject:
-    changes: list[JsonObject] = [
-        {
-            "operation": change.operation,
-            "path": change.path,
-            "pointer": change.pointer,
-            "old": change.observed or None,
-            "new": change.desired or None,
-            **({"restores": True} if change.restores else {}),
-        }
-        for change in diff.changes
-    ]
-    return {
-        "namespace": diff.namespace,
-        "name": diff.name,
-        "device": diff.device,
-        "notes": list(diff.notes),
-        "changes": changes,
-        "error": diff.error,
-    }

@@ -1,10 +1,12 @@
 """Compares the device configurations of two revisions. No result holds a secret or CLI text."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final
 
 from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.iosxe.explain.data_diff import DataChange, DataDiff, diff_data
+from gitops_ctl.iosxe.explain.data_tree import build_data_tree
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
 from gitops_ctl.iosxe.mapping.profile import Profile
@@ -31,7 +33,9 @@ class DeviceDiff:
 
     Attributes:
         notes: what changes besides the configuration, such as the drift policy and CLI blocks.
+        changes: the YANG leaves that differ.
         error: why the configurations cannot be compared; `changes` is then empty.
+        data: the same changes in the keys of the data.
     """
 
     namespace: str
@@ -40,13 +44,18 @@ class DeviceDiff:
     notes: tuple[str, ...] = ()
     changes: tuple[Change, ...] = ()
     error: str = ""
+    data: DataDiff = field(default_factory=DataDiff)
+
+    @property
+    def is_empty(self) -> bool:
+        return not (self.notes or self.changes or self.error)
 
 
 def compare_fleets(before: Sequence[DeviceSpec], after: Sequence[DeviceSpec]) -> list[DeviceDiff]:
     """Return the objects that differ, by namespace and name."""
     diffs = (compare_specs(old, new) for old, new in _pair_specs(before, after))
     return sorted(
-        (diff for diff in diffs if diff.notes or diff.changes or diff.error),
+        (diff for diff in diffs if not diff.is_empty),
         key=lambda diff: (diff.namespace, diff.name),
     )
 
@@ -79,9 +88,31 @@ def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
         return DeviceDiff(*names, ("the IOSXEConfig is removed; the device keeps its configuration",))
     notes = (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new))
     try:
-        return DeviceDiff(*names, notes, compare_configurations(old or _NOTHING, new))
+        trees = _render_both(old or _NOTHING, new)
     except InvalidConfiguration as error:
         return DeviceDiff(*names, notes, error=error.message)
+    if trees is None or not (changes := diff_trees(*trees)):
+        return DeviceDiff(*names, notes)
+    return DeviceDiff(
+        *names, notes, changes, data=_describe_data(old or _NOTHING, new, changes, diff_trees(*trees[::-1]))
+    )
+
+
+def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
+    """Compare the data of the top-level keys whose YANG nodes differ. `undone` has the pointers into the old data."""
+    names = {change.key for change in (*changes, *undone)}
+    before, after = (
+        build_data_tree({name: value for name, value in spec.configuration.items() if name in names}, spec.secrets)
+        for spec in (old, new)
+    )
+    lost, gained = ({change.pointer for change in side} for side in (undone, changes))
+    found = list(diff_data(before, after, lost=lost, gained=gained))
+    listed = {change.steps for change in found}
+    for change in (change for change in changes if change.operation == "move"):
+        if (key := after.find_by_pointer(change.pointer).key) not in listed:
+            found.append(DataChange("move", key, note="moves within its list"))
+            listed.add(key)
+    return DataDiff(before, after, tuple(found))
 
 
 def compare_configurations(old: DeviceSpec, new: DeviceSpec) -> tuple[Change, ...]:
@@ -90,25 +121,30 @@ def compare_configurations(old: DeviceSpec, new: DeviceSpec) -> tuple[Change, ..
     Raises:
         InvalidConfiguration: one of the two cannot be mapped.
     """
+    trees = _render_both(old, new)
+    return diff_trees(*trees) if trees else ()
+
+
+def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
+    """Return None if the two cannot differ."""
     # Compared as JSON, because for Python `true` equals 1.
     is_same = old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration)
     if is_same and old.profile == new.profile:
-        return ()
+        return None
     try:
-        return _compare_trees(old, new, new.profile)
+        return _render_for(old, new, new.profile)
     except InvalidConfiguration:
         _render(new, new.profile, secret_pointers=new.secrets)
         # The change may be the one that removes what this release does not take.
-        return _compare_trees(old, new, Profile())
+        return _render_for(old, new, Profile())
 
 
-def _compare_trees(old: DeviceSpec, new: DeviceSpec, profile: Profile) -> tuple[Change, ...]:
+def _render_for(old: DeviceSpec, new: DeviceSpec, profile: Profile) -> list[DesiredConfig]:
     try:
-        trees = [_render(spec, profile, secrets=spec.secrets) for spec in (old, new)]
+        return [_render(spec, profile, secrets=spec.secrets) for spec in (old, new)]
     except InvalidConfiguration:
         # A key name is not a valid placeholder for every leaf, for example for an address.
-        trees = [_render(spec, profile, secret_pointers=spec.secrets) for spec in (old, new)]
-    return diff_trees(*trees)
+        return [_render(spec, profile, secret_pointers=spec.secrets) for spec in (old, new)]
 
 
 def _render(spec: DeviceSpec, profile: Profile, **secrets: Any) -> DesiredConfig:

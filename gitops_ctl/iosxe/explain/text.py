@@ -4,15 +4,19 @@ import json
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
+from typing import Literal, TypeAlias
 
+from gitops_ctl.iosxe.explain.data_diff import format_data_changes
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
 from gitops_ctl.iosxe.plan.diff import Change
 
+DiffForm: TypeAlias = Literal["data", "yang"]
 
-def format_change(change: Change) -> str:
-    """Return one line that starts with `+`, `-` or `~`."""
+
+def format_yang_change(change: Change) -> str:
+    """Return one line with the YANG path that starts with `+`, `-` or `~`."""
     if change.restores:
-        return f"{format_change(replace(change, restores=False))} (restored: the device had this before)"
+        return f"{format_yang_change(replace(change, restores=False))} (restored: the device had this before)"
     desired, observed = _format_value(change.desired), _format_value(change.observed)
     match change.operation:
         case "create":
@@ -33,20 +37,21 @@ def _format_value(value: str) -> str:
     return value if is_plain else json.dumps(value, ensure_ascii=False)
 
 
-def format_diff(diff: DeviceDiff) -> list[str]:
+def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
     """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
     notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
-    return [*(f"! {note}" for note in notes), *map(format_change, diff.changes)]
+    lines = map(format_yang_change, diff.changes) if form == "yang" else format_data_changes(diff.data.changes)
+    return [*(f"! {' '.join(note.split())}" for note in notes), *lines]
 
 
-def fold_diffs(diffs: Sequence[DeviceDiff]) -> list[tuple[list[str], list[str]]]:
+def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
     """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
     names = name_devices(diffs)
     devices_by_line: dict[tuple[str, int], list[int]] = {}
     for position, diff in enumerate(diffs):
         # Entries with a redacted key give equal lines, which must not merge.
         seen: Counter[str] = Counter()
-        for line in format_diff(diff):
+        for line in format_diff(diff, form):
             seen[line] += 1
             devices_by_line.setdefault((line, seen[line]), []).append(position)
     groups: dict[tuple[int, ...], list[str]] = {}

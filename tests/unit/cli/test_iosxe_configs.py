@@ -88,8 +88,9 @@ def test_differences_and_writes_are_shown_and_the_workers_records_are_not():
     summary, facts = summarize_config(tree), explain_config(tree)
     details, rows = list(format_config_details(summary)), list(format_config_explanation(facts))
     assert sum("guests" in line for line in details) == 5
-    assert "65 more" in details[-1]
-    assert [name for name, _ in rows].count("difference") == 51
+    assert ("20 more" in details[2], "45 more" in details[-1]) == (True, True)
+    assert [name for name, _ in rows].count("difference") == 50
+    assert "20 more" in dict(rows)["note"]
     assert DIGEST in dict(rows)["plan"]
     assert all(word in dict(rows)["write"] for word in ("c" * 12, "author", "Applied", "2 create"))
     assert not [record for record in ("persist-id", "owned") if record in json.dumps([summary, facts])]

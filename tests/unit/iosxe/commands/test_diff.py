@@ -15,7 +15,7 @@ from tests.support.cluster.listed_cluster import listed_cluster
 from tests.support.iosxe.nac_checkout import DEVICES, GROUP, PROJECT, build_config
 from tests.support.source.checks import CheckHarness
 
-RENAME = "~ /vlan/vlan-list[id=10]/name: users -> staff"
+RENAME = "~ vlan.vlans[id=10].name: users -> staff"
 CLI = "name: sw2\n      cli_templates: [{name: extra, content: unusual tr0ub4dor}]"
 
 
@@ -29,7 +29,8 @@ def test_an_edit_of_raw_data_shows_before_it_is_resolved_and_is_folded(resolved)
     resolved.edit(DEVICES, "name: sw2", "name: sw2\n      configuration: {system: {hostname: two}}")
     done = resolved.run("nac", "diff")
     assert done.code == 2
-    assert done.out.splitlines()[:5] == ["sw1, sw2:", f"  {RENAME}", "", "sw2:", "  + /hostname: two"]
+    assert done.out.splitlines()[:5] == ["sw1, sw2:", f"  {RENAME}", "", "sw2:", "  + system.hostname: two"]
+    assert "  ~ /vlan/vlan-list[id=10]/name: users -> staff" in resolved.run("nac", "diff", "-o", "yang").out
     assert resolved.run("nac", "diff", "--no-fold").out.count(RENAME) == 2
 
 

@@ -68,7 +68,7 @@ def test_an_object_declares_its_profile_in_the_spec(resolved):
 def test_diff_and_render_show_the_form_of_the_declared_release(resolved):
     configure(resolved, "{logging: {buffered_size: 8192}}")
     declare(resolved, '{release: "17.12"}')
-    assert "+ /logging/buffered/size-value" in resolved.run("nac", "diff").out
+    assert "+ /logging/buffered/size-value" in resolved.run("nac", "diff", "-o", "yang").out
     assert "buffered-config" not in resolved.run("nac", "render", "nac", "--device", "sw2").out
     assert "buffered-config" in resolved.run("nac", "render", "nac", "--device", "sw2", "--release", "17.18").out
 

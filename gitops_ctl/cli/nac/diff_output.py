@@ -1,0 +1,52 @@
+"""Prints the differences of devices."""
+
+from collections.abc import Sequence
+
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.iosxe.explain.data_diff import format_data_json
+from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
+from gitops_ctl.iosxe.explain.text import DiffForm, fold_diffs, format_diff, name_devices
+
+
+def print_diffs(diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True) -> None:
+    """Print each device's lines and a summary. With `fold`, devices that share a change are listed together."""
+    named = zip(name_devices(diffs), diffs, strict=True)
+    groups = fold_diffs(diffs, form) if fold else [([name], format_diff(diff, form)) for name, diff in named]
+    for devices, lines in groups:
+        echo(f"{', '.join(devices)}:", *(f"  {line}" for line in lines), "")
+    failed = sum(bool(diff.error) for diff in diffs)
+    count = len(diffs) - failed
+    parts = ["1 device differs" if count == 1 else f"{count or 'No'} devices differ"] if count or not failed else []
+    if failed:
+        parts.append(f"{failed} {'device' if failed == 1 else 'devices'} could not be compared")
+    echo(f"{'; '.join(parts)}.")
+
+
+def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat) -> None:
+    """Write the differences for a script."""
+    data: JsonObject = {"devices": [_diff_to_json(diff) for diff in diffs]}
+    write_result(CommandResult("NacDiff", data, Table((), ()), tuple(name_devices(diffs))), form=form)
+
+
+def _diff_to_json(diff: DeviceDiff) -> JsonObject:
+    changes: list[JsonObject] = [
+        {
+            "operation": change.operation,
+            "path": change.path,
+            "pointer": change.pointer,
+            "old": change.observed or None,
+            "new": change.desired or None,
+            **({"restores": True} if change.restores else {}),
+        }
+        for change in diff.changes
+    ]
+    return {
+        "namespace": diff.namespace,
+        "name": diff.name,
+        "device": diff.device,
+        "notes": list(diff.notes),
+        "changes": changes,
+        "data": format_data_json(diff.data.changes),
+        "error": diff.error,
+    }

@@ -1,0 +1,27 @@
+"""The two sources of a diff: a pair of specs, and the status of a device that has the first and is to get the second."""
+
+from dataclasses import replace
+
+import yaml
+
+from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
+from gitops_ctl.iosxe.explain.device_spec import read_device_spec
+from gitops_ctl.iosxe.explain.drift_diff import DriftReader
+from gitops_ctl.iosxe.mapping.engine import render_configuration
+from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
+from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.iosxe.plan.diff import compute_plan
+from gitops_ctl.iosxe.plan.ownership import Ownership
+from gitops_ctl.iosxe.worker.status import set_differences
+
+
+def build_spec(text, secrets=None):
+    return replace(read_device_spec({"spec": {"source": {"inline": yaml.safe_load(text)}}}), secrets=secrets or {})
+
+
+def read_drift(old, new):
+    before, after = (render_configuration(yaml.safe_load(text)) for text in (old, new))
+    plan = compute_plan(before, parse_native(None), Ownership())
+    changes = compute_plan(after, parse_native(build_native(before, redact=False)), plan.ownership).changes
+    entries = set_differences(IOSXEConfigStatus(), changes, (), (), ()).drift.entries
+    return DriftReader(yaml.safe_load(new), {}, Profile()).compare([entry.to_dict() for entry in entries])
