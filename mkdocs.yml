@@ -137,6 +137,7 @@ nav:
       - Network as Code: reference/network-as-code.md
       - Mapping tables: reference/mapping-tables.md
       - Device behaviors: reference/device-behaviors.md
+      - Device lists: reference/device-lists.md
       - reference/network-controllers.md
       - Controller engine: reference/controller-engine.md
       - Catalyst Center: reference/catalyst-center.md

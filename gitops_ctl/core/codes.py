@@ -259,6 +259,7 @@ class ErrorCode(enum.Enum):
     MEMORY_SHORT = ErrorSpec(9005, "memory-short", "MemoryShort", "free memory")
     LOCAL_SYSTEM = ErrorSpec(9006, "local-system", "LocalSystem", "see the log file that the message names")
     LOCAL_BUSY = ErrorSpec(9007, "local-busy", "LocalBusy", "wait for the other process")
+    DEVICE_LIST_INVALID = ErrorSpec(9010, "device-list-invalid", "Usage", "correct the list of devices at this place")
     # fmt: on
 
     @property

@@ -1,0 +1,1 @@
+"""Readers for lists of devices: arguments, CSV, Ansible, NetBox and Network as Code."""

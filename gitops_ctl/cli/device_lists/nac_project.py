@@ -1,0 +1,42 @@
+"""Reads the addresses of the devices in Network as Code data."""
+
+from dataclasses import replace
+
+from gitops_ctl.cli.device_lists.model import DeviceList, build_device, build_refusal, describe_skipped
+from gitops_ctl.nac.files import ProjectFiles
+from gitops_ctl.nac.model import NacError
+from gitops_ctl.nac.project_inventory import load_inventory
+from gitops_ctl.nac.resolve import resolve_project
+from gitops_ctl.nac.secrets import contains_secret
+from gitops_ctl.nac.terraform import find_inputs
+
+
+def read_project_hosts(files: ProjectFiles, root: str) -> DeviceList:
+    """Read `host`, or the older `url`, of each managed device of the project at `root`."""
+    try:
+        inventory = load_inventory(files, find_inputs(files, root))
+    except NacError as error:
+        problem = error.problem
+        place = f"{problem.file}:{problem.line}" if problem.line else problem.file
+        raise build_refusal(problem.message, place, problem.hint or "correct the data") from None
+    unmanaged = resolve_project(files, root).skipped
+    devices = []
+    skipped: dict[str, list[str]] = {}
+    for name, device in inventory.devices.items():
+        node = device.fields.get("host") or device.fields.get("url")
+        address = str(node.value).strip() if node else ""
+        if name in unmanaged or node is None or contains_secret(address) or "${" in address:
+            reason = unmanaged.get(name) or ("its address is not plain text" if node else "no host or url")
+            skipped.setdefault(reason, []).append(name)
+            continue
+        place = f"{node.origin.file}:{node.origin.line}"
+        is_url = "://" in address
+        groups = [group.name for group in inventory.groups_by_device[name]]
+        listed = build_device(
+            name, address.partition("://")[2].partition("/")[0] if is_url else address, place, groups=groups
+        )
+        # The port of a URL, or of a device that Terraform reaches by RESTCONF, is not the NETCONF port.
+        if is_url or device.get("protocol", "") == "restconf":
+            listed = replace(listed, port=None)
+        devices.append(replace(listed, name=name))
+    return DeviceList(tuple(devices), describe_skipped(skipped))

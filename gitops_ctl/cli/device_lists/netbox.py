@@ -1,0 +1,112 @@
+"""Reads devices from the REST API of NetBox."""
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
+from urllib.parse import parse_qsl, urlsplit
+
+import pynetbox
+import requests
+
+from gitops_ctl.cli.device_lists.model import DeviceList, build_device, build_refusal, describe_skipped, is_other_system
+from gitops_ctl.core.errors import Refused
+
+TOKEN_VARIABLE: Final = "NETBOX_TOKEN"  # noqa: S105
+_TIMEOUT_S: Final = 60
+_PAGE_SIZE: Final = 250
+_URL_HINT: Final = "give the address of NetBox as in the browser, such as https://netbox.example.net"
+
+
+class _TimedSession(requests.Session):
+    """pynetbox sets no timeout."""
+
+    def request(self, *args: Any, **options: Any) -> requests.Response:
+        return super().request(*args, **{**options, "timeout": _TIMEOUT_S})
+
+
+def read_netbox(url: str, filters: Sequence[str], environ: Mapping[str, str]) -> DeviceList:
+    """Read the devices that match `filters`, such as `site=ams`, and the filters in the query of `url`."""
+    base, query = _parse_query(url, filters)
+    token = environ.get(TOKEN_VARIABLE, "").strip()
+    if not re.fullmatch(r"[!-~]*", token):
+        raise build_refusal(f"{TOKEN_VARIABLE} is not a token", base, "set it to the token alone, without `Token`")
+    api = pynetbox.api(base, token=token or None)
+    try:
+        with _TimedSession() as api.http_session:
+            endpoint = api.dcim.devices
+            # Without `exclude`, NetBox computes the configuration context of every device.
+            records = [dict(record) for record in endpoint.filter(limit=_PAGE_SIZE, exclude="config_context", **query)]
+            total = endpoint.count() if query else 0
+            idle = [name for name, values in query.items() if total and endpoint.count(**{name: values}) == total]
+    except (pynetbox.RequestError, pynetbox.ContentError, requests.RequestException) as error:
+        raise _describe_failure(error, base) from None
+    if not all("device_type" in record for record in records):
+        raise build_refusal("the reply is not a list of NetBox devices", base, _URL_HINT)
+    devices = []
+    skipped: dict[str, list[str]] = {}
+    for record in records:
+        place = f"NetBox device {record['id']}"
+        if reason := _find_skip_reason(record, any_status=any(name.startswith("status") for name in query)):
+            skipped.setdefault(reason, []).append(record["name"] or place)
+            continue
+        groups = (_get_slug(record, "role") or _get_slug(record, "device_role"), _get_slug(record, "site"))
+        devices.append(build_device(record["name"] or "", _get_address(record), place, groups=filter(None, groups)))
+    notes = [f"The filter {name} excludes no device. NetBox ignores a filter that it does not know." for name in idle]
+    return DeviceList(tuple(devices), (*notes, *describe_skipped(skipped)))
+
+
+def _parse_query(url: str, filters: Sequence[str]) -> tuple[str, dict[str, list[str]]]:
+    try:
+        parts = urlsplit(url.strip() if "://" in url else f"https://{url.strip()}")
+    except ValueError:
+        parts = None
+    if parts is None or parts.scheme not in ("http", "https") or not parts.hostname or "@" in parts.netloc:
+        raise build_refusal("the URL of NetBox is not valid", "", f"{_URL_HINT}; the token goes in {TOKEN_VARIABLE}")
+    path = re.sub(r"(/api)?(/dcim/devices)?/*$", "", parts.path)
+    pairs = parse_qsl(parts.query)
+    for text in filters:
+        name, _, value = (part.strip() for part in text.partition("="))
+        if not re.fullmatch(r"\w+", name) or not value:
+            raise build_refusal(f"the filter {text!r} is not NAME=VALUE", "", "write it like site=ams or role=access")
+        pairs.append((name, value))
+    query: dict[str, list[str]] = {}
+    for name, value in pairs:
+        if name not in ("limit", "offset", "page", "per_page", "sort", "exclude", "brief", "fields"):
+            query.setdefault(name, []).append(value)
+    return f"{parts.scheme}://{parts.netloc}{path}", query
+
+
+def _describe_failure(error: Exception, base: str) -> Refused:
+    if isinstance(error, requests.exceptions.SSLError):
+        hint = "check the URL; for a private CA, set REQUESTS_CA_BUNDLE to its certificate file"
+        return build_refusal("the TLS connection to NetBox failed", base, hint)
+    if isinstance(error, requests.RequestException):
+        return build_refusal("NetBox does not answer", base, "check the URL, and the proxy in HTTPS_PROXY")
+    status = error.req.status_code  # type: ignore[attr-defined]
+    if status in (401, 403):
+        return build_refusal("NetBox denies access", base, f"set {TOKEN_VARIABLE} to a token that may view devices")
+    if status == 400:
+        cause = re.sub(r"[\[\]{}\"]", "", error.error)[:300]  # type: ignore[attr-defined]
+        return build_refusal(f"NetBox refuses a filter: {cause}", base, "use the slug of a site, role or tag")
+    if status >= 500:
+        return build_refusal(f"NetBox failed with HTTP {status}", base, "try again, or read the log of NetBox")
+    return build_refusal(f"the reply (HTTP {status}) is not from the API of NetBox", base, _URL_HINT)
+
+
+def _get_slug(record: Mapping[str, Any], name: str) -> str:
+    return str((record.get(name) or {}).get("slug", ""))
+
+
+def _get_address(record: Mapping[str, Any]) -> str:
+    return str((record.get("primary_ip") or {}).get("address", ""))
+
+
+def _find_skip_reason(record: Mapping[str, Any], *, any_status: bool) -> str:
+    platform, maker = _get_slug(record, "platform"), _get_slug(record["device_type"], "manufacturer")
+    if is_other_system(platform):
+        return f"the platform is {platform}"
+    if "cisco" not in maker and not re.search(r"(?<![a-z])ios", platform):
+        return f"the manufacturer is {maker}"
+    if not any_status and (status := record["status"]["value"]) != "active":
+        return f"the status is {status}"
+    return "" if _get_address(record) else "no primary IP address"

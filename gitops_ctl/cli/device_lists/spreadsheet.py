@@ -1,0 +1,191 @@
+"""Reads devices from a CSV file as a spreadsheet saves it."""
+
+import csv
+import io
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.cli.device_lists.model import (
+    DeviceList,
+    ListedDevice,
+    build_device,
+    build_refusal,
+    describe_skipped,
+    is_ip_address,
+    is_other_system,
+)
+from gitops_ctl.cli.device_lists.text import read_list_text
+
+# Headings in lower case and without punctuation. Of several columns for one field, the earlier pattern wins.
+_HOST_NAME: Final = ("host", "hostname", "fqdn", "dnsname")
+_HEADINGS: Final = {
+    "address": (
+        r"(management|mgmt|mgt)(ip(v[46])?)?(address|addr)?",
+        r"(primary|device|switch|host)?ip(v[46])?(address|addr|adresse)?|ansiblehost",
+        r"address|addr|adresse",
+        *_HOST_NAME,
+    ),
+    "name": (r"name|(device|switch|router|sys|system|node)name", "hostname", r"device|switch|router|node", *_HOST_NAME),
+    "port": (r"netconfport", r"(tcp)?port(number)?"),
+    "username": (r"user(name)?|login|ansibleuser",),
+    "platform": (r"os|(ansible)?networkos", r"platform", r"devicetype"),
+}
+_GROUP_HEADING: Final = re.compile(r"(device)?(groups?|role)|site")
+_PASSWORD_HEADING: Final = re.compile(r"pass|pwd|secret|kennwort|community|^enable$|^pw$")
+_HEADER_HINT: Final = "start the file with a header row such as name,address,port"
+
+
+@dataclass(frozen=True, slots=True)
+class _Row:
+    line: int
+    cells: tuple[str, ...]
+
+    @property
+    def headings(self) -> list[str]:
+        return [re.sub(r"\(.*\)|[\W_]", "", cell.lower()) for cell in self.cells]
+
+    @property
+    def is_comment(self) -> bool:
+        return self.cells[0].startswith("#")
+
+    def get(self, column: int | None) -> str:
+        return self.cells[column] if column is not None and column < len(self.cells) else ""
+
+
+def read_csv(path: Path) -> DeviceList:
+    """Read a table with a header row, or rows of `address`, `name,address` or `name,address,port`."""
+    rows = _read_rows(read_list_text(path), path)
+    start = _find_header(rows)
+    if start is None:
+        return _read_without_header([row for row in rows if not row.is_comment], path)
+    return _read_table(rows[start], rows[start + 1 :], path)
+
+
+def _read_rows(text: str, path: Path) -> list[_Row]:
+    if declared := re.match(r'"?sep=(.).*', text, re.IGNORECASE):
+        return list(_split_rows(text[declared.end() :], declared[1], path))
+    tables = [list(_split_rows(text, separator, path)) for separator in ",;\t|"]
+    rows = max(tables, key=lambda rows: (_find_header(rows) is not None, _count_split_rows(rows)))
+    if _count_split_rows(rows) or _find_header(rows) is not None:
+        return rows
+    return list(_split_rows(text, " ", path))
+
+
+def _split_rows(text: str, separator: str, path: Path) -> Iterator[_Row]:
+    reader = csv.reader(io.StringIO(text), delimiter=separator, skipinitialspace=True)
+    line = 1
+    try:
+        for cells in reader:
+            cleaned = [_clean_cell(cell) for cell in cells]
+            while cleaned and not cleaned[-1]:
+                cleaned.pop()
+            if cleaned:
+                yield _Row(line, tuple(cleaned))
+            line = reader.line_num + 1
+    except csv.Error:
+        raise build_refusal("a cell is too long", f"{path}:{line}", "close the quote in this line") from None
+
+
+def _clean_cell(cell: str) -> str:
+    """Remove the marks that make a spreadsheet keep a cell as text, and quotes that CSV does not know."""
+    return re.sub(r"""^="(.*)"$|^['‘“](.*?)['’”]?$""", r"\1\2", cell.strip()).strip()  # noqa: RUF001
+
+
+def _count_split_rows(rows: list[_Row]) -> int:
+    return sum(len(row.cells) > 1 and not row.is_comment for row in rows)
+
+
+def _find_header(rows: list[_Row]) -> int | None:
+    """Return the position of the header row. A title or comments may come before it, but no device."""
+    for position, row in enumerate(rows):
+        if not row.is_comment and any(map(is_ip_address, row.cells)):
+            break
+        columns = {field for field, patterns in _HEADINGS.items() if _find_columns(row, patterns)}
+        if "address" in columns or ("name" in columns and len(row.cells) > 1 and position == 0):
+            return position
+    return None
+
+
+def _find_columns(header: _Row, patterns: tuple[str, ...], taken: int | None = None) -> list[int]:
+    headings = [(column, heading) for column, heading in enumerate(header.headings) if column != taken]
+    matches = ([column for column, heading in headings if re.fullmatch(pattern, heading)] for pattern in patterns)
+    return next(filter(None, matches), [])
+
+
+def _assign_columns(header: _Row, rows: list[_Row], place: str) -> dict[str, int]:
+    columns: dict[str, int] = {}
+    for field, patterns in _HEADINGS.items():
+        found = _find_columns(header, patterns, columns.get("address"))
+        if len(found) > 1:
+            message = f"the columns {' and '.join(header.cells[column] for column in found)} both give the {field}"
+            raise build_refusal(message, place, "remove or rename one of them")
+        columns |= {field: found[0]} if found else {}
+    address = columns.get("address")
+    # Without a name column, `hostname` beside a column of IP addresses is probably the name and not the address.
+    is_doubtful = address is not None and "name" not in columns and header.headings[address] in _HOST_NAME
+    if address is None or (
+        is_doubtful and rows and any(map(is_ip_address, rows[0].cells)) and not is_ip_address(rows[0].get(address))
+    ):
+        raise build_refusal("no column is named as the address", place, "name it address, IP or management IP")
+    return columns
+
+
+def _read_table(header: _Row, rows: list[_Row], path: Path) -> DeviceList:
+    headings = header.headings
+    rows = [row for row in rows if row.headings != headings and not (row.is_comment and header.cells[0] != "#")]
+    columns = _assign_columns(header, rows, f"{path}:{header.line}")
+    group_columns = [column for column, heading in enumerate(headings) if _GROUP_HEADING.fullmatch(heading)]
+    devices: list[ListedDevice] = []
+    skipped: dict[str, list[str]] = {}
+    for row in rows:
+        place = f"{path}:{row.line}"
+        _check_shape(row, header, place)
+        fields = {field: row.get(columns.get(field)) for field in _HEADINGS}
+        if reason := _find_skip_reason(fields):
+            # A row with one cell may be a whole line with another separator, and so hold a password.
+            is_named = re.fullmatch(r"[\w.-]+", fields["name"])
+            skipped.setdefault(reason, []).append(f"{fields['name']} ({place})" if is_named else place)
+            continue
+        groups = [group.strip() for column in group_columns for group in re.split(r"[,;|\n]", row.get(column))]
+        given = {"port": fields["port"], "username": fields["username"]}
+        devices.append(build_device(fields["name"], fields["address"], place, **given, groups=filter(None, groups)))
+    notes = [
+        f"The column {cell} of {path} is not read. Keep the file out of Git if it holds passwords."
+        for cell, heading in zip(header.cells, headings, strict=True)
+        if _PASSWORD_HEADING.search(heading)
+    ]
+    return DeviceList(tuple(devices), (*notes, *describe_skipped(skipped)))
+
+
+def _check_shape(row: _Row, header: _Row, place: str) -> None:
+    if len(row.cells) > len(header.cells):
+        message = f"the row has {len(row.cells)} cells, and the header has {len(header.cells)}"
+        raise build_refusal(message, place, "give each column a heading, and quote a cell that holds the separator")
+    if re.search(r"\n.*[,;\t](\d+\.){3}\d", row.cells[-1]):
+        raise build_refusal("a quoted cell runs into the next devices", place, "close the quote in this line")
+
+
+def _find_skip_reason(fields: Mapping[str, str]) -> str:
+    if fields["address"].lower() in ("", "-", "n/a", "#n/a", "na", "none", "null", "tbd", "dhcp"):
+        return "no address"
+    return "not IOS-XE" if is_other_system(fields["platform"]) else ""
+
+
+def _read_without_header(rows: list[_Row], path: Path) -> DeviceList:
+    devices = []
+    for row in rows:
+        place, cells = f"{path}:{row.line}", list(row.cells)
+        port = cells.pop() if len(cells) > 1 and cells[-1].isdecimal() else ""
+        if len(cells) == 1:
+            cells = list(cells[0].rpartition("=")[::2])
+        # A host name without a dot could as well be an unknown heading, a user or a password.
+        if len(cells) > 2 or is_ip_address(cells[0]) or (cells[0] and not re.search(r"[.:]", cells[1])):
+            raise build_refusal("the columns have no known headings, and are not name,address", place, _HEADER_HINT)
+        devices.append(build_device(cells[0], cells[1], place, port=port))
+    if len({len(row.cells) == 1 and not re.search(r"[.:]", row.cells[0]) for row in rows}) > 1:
+        row = next(row for row in rows if len(row.cells) == 1 and not re.search(r"[.:]", row.cells[0]))
+        raise build_refusal("this line is neither a known heading nor an address", f"{path}:{row.line}", _HEADER_HINT)
+    return DeviceList(tuple(devices))

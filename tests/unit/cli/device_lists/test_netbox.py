@@ -1,0 +1,118 @@
+"""The mock answers with the shape of /api/dcim/devices/, and like NetBox it ignores a filter that it does not know."""
+
+import json
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from urllib.parse import parse_qs, urlencode, urlsplit
+
+import pytest
+
+from gitops_ctl.cli.device_lists.netbox import read_netbox
+from gitops_ctl.core.errors import Refused
+
+TOKEN = {"NETBOX_TOKEN": "0123456789abcdef"}
+MAX_PAGE_SIZE = 2
+
+
+def build_record(base, number, name, address, *, maker="cisco", platform=None, status="active", site="ams"):
+    def nest(path, slug):
+        return slug and {"id": 1, "url": f"{base}/api/{path}/1/", "display": slug, "name": slug, "slug": slug}
+
+    ip = address and {"id": number, "url": f"{base}/api/ipam/ip-addresses/{number}/", "address": address}
+    return {
+        "id": number,
+        "url": f"{base}/api/dcim/devices/{number}/",
+        "name": name,
+        "device_type": {**nest("dcim/device-types", "c9300-48p"), "manufacturer": nest("dcim/manufacturers", maker)},
+        "role" if number % 2 else "device_role": nest("dcim/device-roles", "access"),  # renamed in NetBox 3.6
+        "platform": nest("dcim/platforms", platform),
+        "site": nest("dcim/sites", site),
+        "status": {"value": status, "label": status.title()},
+        "primary_ip": ip,
+        "tags": [],
+        "custom_fields": {},
+    }
+
+
+class NetBox(BaseHTTPRequestHandler):
+    def do_GET(self):
+        url = urlsplit(self.path)
+        query = parse_qs(url.query)
+        if url.path != "/netbox/api/dcim/devices/":
+            return self.reply(200, "<html>Log in</html>")
+        if self.headers["Authorization"] != f"Token {TOKEN['NETBOX_TOKEN']}":
+            return self.reply(403, json.dumps({"detail": "Invalid token"}))
+        if not set(query.get("site", [])) <= {"ams", "fra"}:
+            return self.reply(400, json.dumps({"site": ["Select a valid choice."]}))
+        base = f"http://{self.headers['Host']}/netbox"
+        records = [
+            build_record(base, 1, "sw1", "192.0.2.1/24", platform="cisco-ios-xe"),
+            build_record(base, 2, None, "2001:db8::2/64"),
+            build_record(base, 3, "sw1-member2", None),
+            build_record(base, 4, "n9k", "192.0.2.4/24", platform="cisco-nx-os"),
+            build_record(base, 5, "pdu", "192.0.2.5/24", maker="apc"),
+            build_record(base, 6, "new", "192.0.2.6/24", status="planned"),
+            build_record(base, 7, "sw7", "192.0.2.7/24", site="fra"),
+        ]
+        for name, key in (("site", "slug"), ("status", "value")):
+            records = [record for record in records if name not in query or record[name][key] in query[name]]
+        start = int(query.get("offset", ["0"])[0])
+        end = start + min(int(query["limit"][0]) or MAX_PAGE_SIZE, MAX_PAGE_SIZE)
+        following = f"{base}/api/dcim/devices/?{urlencode(query | {'offset': end}, doseq=True)}"
+        page = {"count": len(records), "next": following if end < len(records) else None, "results": records[start:end]}
+        return self.reply(200, json.dumps(page))
+
+    def reply(self, status, text):
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write(text.encode())
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture(scope="module")
+def url():
+    with HTTPServer(("127.0.0.1", 0), NetBox) as server, pytest.MonkeyPatch.context() as patch:
+        patch.setenv("no_proxy", "127.0.0.1")
+        thread = threading.Thread(target=server.serve_forever, args=(0.01,))
+        thread.start()
+        yield f"http://127.0.0.1:{server.server_port}/netbox"
+        server.shutdown()
+        thread.join()
+
+
+def test_all_pages_are_read_and_each_skipped_device_is_named(url):
+    listed = read_netbox(f"{url}/api/", (), TOKEN)
+
+    assert [(device.name, device.host, device.groups, device.place) for device in listed.devices] == [
+        ("sw1", "192.0.2.1", ("access", "ams"), "NetBox device 1"),
+        ("2001-db8-2", "2001:db8::2", ("access", "ams"), "NetBox device 2"),
+        ("sw7", "192.0.2.7", ("access", "fra"), "NetBox device 7"),
+    ]
+    assert [note.rpartition(": ")[2] for note in listed.notes] == ["sw1-member2", "n9k", "pdu", "new"]
+
+
+def test_filters_come_from_the_url_and_the_options_and_one_without_effect_is_named(url):
+    listed = read_netbox(f"{url}/dcim/devices/?site=ams&per_page=1", ("status=planned", "rol=core"), TOKEN)
+
+    assert [device.name for device in listed.devices] == ["new"]
+    assert ["rol" in note for note in listed.notes] == [True]
+
+
+@pytest.mark.parametrize(
+    ("path", "filters", "environ", "word"),
+    [
+        ("", (), {}, "NETBOX_TOKEN"),
+        ("", (), {"NETBOX_TOKEN": "Token hunter2"}, "NETBOX_TOKEN"),
+        ("", ("site=mars",), TOKEN, "valid choice"),
+        ("", ("site",), TOKEN, "NAME=VALUE"),
+        ("/other", (), TOKEN, "API"),
+    ],
+)
+def test_a_failure_names_its_cause(url, path, filters, environ, word):
+    with pytest.raises(Refused) as caught:
+        read_netbox(url + path, filters, environ)
+
+    assert word in caught.value.message + caught.value.hint
+    assert "hunter2" not in caught.value.message
