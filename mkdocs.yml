@@ -145,6 +145,7 @@ nav:
       - Nexus Dashboard: reference/nexus-dashboard.md
       - Local programs: reference/local-programs.md
       - Command line: reference/cli.md
+      - reference/reasons.md
       - Errors: reference/errors.md
       - Metrics and events: reference/telemetry.md
       - Python: reference/python.md

@@ -112,12 +112,12 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
 ) -> None:
     """Explain an object, an error code or a reason.
 
-    WHAT is an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or a reason such as Unsigned.
+    WHAT is an object (`<Kind>.<group>/<namespace>/<name>`), a code such as GC1003, or any reason or phase.
     `iosxeconfig/NAME` also shows the grant, the plan, the differences from the device and the last writes.
     `netctrl/NAME` and `nccfg/NAME` show the conditions, sections, tasks and differences of a network controller.
     """
-    if (result := explain_word(what)) is not None:
-        write_result(result, form=output)
+    if "/" not in what:
+        explain_word(what, form=output)
         return
     word, slash, rest = what.partition("/")
     for kind in (IOSXE_CONFIG, *CONTROLLER_KINDS):

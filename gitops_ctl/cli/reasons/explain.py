@@ -1,22 +1,97 @@
-"""Explain an error code or a reason, without a cluster."""
+"""Explain an error code, a reason or a phase, without a cluster."""
 
-from collections.abc import Sequence
+import difflib
+import re
+import shutil
+import textwrap
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 
-from gitops_ctl.cli.output import CommandResult, Table
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
+from gitops_ctl.cli.reasons.catalog import ReasonMeaning, load_meanings
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 
+_LABEL_WIDTH = 11
+_MIN_WIDTH, _MAX_WIDTH = 40, 120
+_SUGGESTIONS = 5
+_MIN_PART_LENGTH = 4
+"""A shorter word is a part of too many reasons to suggest any."""
 
-def explain_word(what: str) -> CommandResult | None:
-    """Explain a code or a reason. Return None if `what` may name an object."""
+
+def explain_word(what: str, *, form: OutputFormat) -> None:
+    """Print what a code, a reason or a phase means.
+
+    Raises:
+        Refused: USAGE, the word is unknown. The hint has the closest names.
+    """
     codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
-    codes = codes or [code for code in ErrorCode if what.lower() == code.reason.lower()]
     if codes:
-        return _build_code_result(codes[0]) if len(codes) == 1 else _build_codes_result(codes)
+        write_result(_build_code_result(codes[0]), form=form)
+        return
     if what.upper().startswith("GC") and what[2:].isdigit():
         raise Refused(f"{what} is not an error code", code=ErrorCode.USAGE, hint="see docs/reference/errors.md")
-    return None
+    catalog = load_meanings()
+    names = {_normalize(name): name for name in (*catalog, *(code.reason for code in ErrorCode))}
+    if (name := names.get(_normalize(what))) is None:
+        hint = _suggest(_normalize(what), names)
+        raise Refused(f"{what!r} is not a reason, a phase or an error code", code=ErrorCode.USAGE, hint=hint)
+    _write_reason(name, [code for code in ErrorCode if code.reason == name], catalog.get(name, ()), form=form)
+
+
+def _normalize(word: str) -> str:
+    """Drop the case, and the punctuation that comes along when a word is copied from a message."""
+    return re.sub(r"[\W_]", "", word).lower()
+
+
+def _suggest(word: str, names: dict[str, str]) -> str:
+    containing = sorted((name for name in names if word in name), key=len) if len(word) >= _MIN_PART_LENGTH else []
+    similar = difflib.get_close_matches(word, names, n=_SUGGESTIONS, cutoff=0.75)
+    closest = list(dict.fromkeys((*containing, *similar)))[:_SUGGESTIONS]
+    forms = "name a device as iosxeconfig/NAME, an object as ConfigMap/network/site-a, or a code such as GC1003"
+    return f"did you mean {', '.join(names[name] for name in closest)}? Otherwise {forms}" if closest else forms
+
+
+def _write_reason(
+    name: str, codes: Sequence[ErrorCode], meanings: Collection[ReasonMeaning], *, form: OutputFormat
+) -> None:
+    """Write the codes that have the reason, followed by its other meanings."""
+    if not codes:
+        result = CommandResult("Reason", {"reason": name}, Table((), ()), (name,))
+    else:
+        result = _build_code_result(codes[0]) if len(codes) == 1 else _build_codes_result(codes)
+    if meanings:
+        result = replace(result, data={**result.data, "meanings": [_to_json(item) for item in meanings]})
+    is_text = form in (OutputFormat.TABLE, OutputFormat.WIDE)
+    if codes or not is_text:
+        write_result(result, form=form)
+    if meanings and is_text:
+        echo(*(("", f"{name} also appears here:") if codes else (name,)))
+        echo(*(line for item in meanings for line in _format_meaning(item)))
+
+
+def _to_json(item: ReasonMeaning) -> JsonObject:
+    return {"where": item.where, "meaning": item.meaning, "action": item.action, "see": list(item.see)}
+
+
+def _format_meaning(item: ReasonMeaning) -> Iterator[str]:
+    """Wrap the texts, because a table would cut them off at the edge of the terminal."""
+    width = max(_MIN_WIDTH, min(shutil.get_terminal_size((_MAX_WIDTH, 0)).columns, _MAX_WIDTH))
+    yield ""
+    rows = (("where", item.where), ("meaning", item.meaning), ("action", item.action), ("see", ", ".join(item.see)))
+    for label, text in rows:
+        # A command stays on one line, so that it can be copied.
+        joined = re.sub(r"`[^`]*`", lambda match: match[0].replace(" ", "\0"), text)
+        lines = textwrap.wrap(
+            joined,
+            width,
+            initial_indent=f"  {label}".ljust(_LABEL_WIDTH),
+            subsequent_indent=" " * _LABEL_WIDTH,
+            break_long_words=False,
+            break_on_hyphens=False,
+        )
+        yield from (line.replace("\0", " ") for line in lines)
 
 
 def _build_code_result(code: ErrorCode) -> CommandResult:

@@ -1,0 +1,32 @@
+"""The meanings of reasons and phases, which `python -m tools.generate_reference` extracts from the manual."""
+
+from collections import defaultdict
+from importlib.resources import files
+
+import msgspec
+
+
+class ReasonMeaning(msgspec.Struct, frozen=True):
+    """One row of the manual.
+
+    Attributes:
+        words: the reasons or phases that the row explains.
+        where: the kind and the field in which they appear.
+        see: the pages that say more.
+    """
+
+    words: tuple[str, ...]
+    where: str
+    meaning: str
+    action: str
+    see: tuple[str, ...]
+
+
+def load_meanings() -> dict[str, list[ReasonMeaning]]:
+    """Return the meanings of each reason and phase, those of devices first."""
+    meanings = defaultdict(list)
+    data = files("gitops_ctl.cli.reasons").joinpath("catalog.jsonl").read_bytes()
+    for row in msgspec.json.Decoder(ReasonMeaning).decode_lines(data):
+        for word in row.words:
+            meanings[word].append(row)
+    return dict(meanings)
