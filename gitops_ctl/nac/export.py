@@ -1,6 +1,7 @@
 """Builds the IOSXEConfig of each device, and compares it with the files of an earlier run. Writes nothing itself."""
 
 import posixpath
+import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, Final
@@ -31,22 +32,32 @@ _LEADING_KEYS: Final = {key: rank for rank, key in enumerate(("type", "id", "seq
 
 @dataclass(frozen=True, slots=True)
 class ExportOptions:
-    """Settings of the generated objects. An empty setting keeps the value in the existing file."""
+    """Settings of the generated objects. An empty setting keeps the value in the existing file.
+
+    Attributes:
+        enforces: given an object's name and the drift policy that it would have, returns True to make that `revert`.
+    """
 
     namespace: str = ""
     drift_policy: str = ""
     secret_name: str = ""
+    enforces: Callable[[str, str], bool] = lambda _name, _policy: False
 
 
 @dataclass(slots=True)
 class ExportPlan:
-    """The file changes that bring a directory up to date. If there are problems, nothing may be written."""
+    """The file changes that bring a directory up to date. If there are problems, nothing may be written.
+
+    Attributes:
+        documents: the path and the object of each device's file, by the device's name in the data.
+    """
 
     created: dict[str, bytes] = field(default_factory=dict)
     changed: dict[str, bytes] = field(default_factory=dict)
     removed: list[str] = field(default_factory=list)
     unchanged: list[str] = field(default_factory=list)
     problems: list[Diagnostic] = field(default_factory=list)
+    documents: dict[str, tuple[str, JsonObject]] = field(default_factory=dict)
 
 
 def find_source(file: str, obj: JsonObject, *, kind: str = "IOSXEConfig") -> str | None:
@@ -93,9 +104,10 @@ def build_document(
     encoded = canonical_json(content)
     _check_limits(device, len(encoded))
     metadata = build_metadata(device.object_name, namespace=options.namespace, source=source, existing=existing)
+    policy = options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report")
     spec = {
         "deviceRef": {"name": device.object_name},
-        "driftPolicy": options.drift_policy or get_str(existing, "spec", "driftPolicy", default="report"),
+        "driftPolicy": "revert" if options.enforces(device.object_name, policy) else policy,
         **{key: value for key, value in get_object(existing, "spec").items() if key not in _GENERATED_FIELDS},
         # No release number and no digest of other inputs: a changed spec starts a rollout on this device.
         "modelSource": {
@@ -240,11 +252,13 @@ def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, o
             options.namespace or ("" if existing else namespace),
             options.drift_policy,
             options.secret_name or _find_secret_name(existing) or secret_name,
+            options.enforces,
         )
         try:
             document = build_document(
                 device, source=target.source, model_version=project.model_version, options=settings, existing=existing
             )
+            plan.documents[device.name] = (path, document)
             if existing and canonical_json(existing) == canonical_json(document):
                 plan.unchanged.append(path)
             elif existing:
@@ -260,11 +274,17 @@ def _plan_devices(plan: ExportPlan, project: ResolvedProject, target: _Target, o
             plan.problems.append(error.problem)
 
 
+def format_resolve_command(root: str, directory: str) -> str:
+    """Return the command that writes the resolved files, for the top of the checkout."""
+    names = [shlex.quote(f"./{path}" if path.startswith("-") else path or ".") for path in (root, directory)]
+    return f"gitops-ctl nac resolve {names[0]} --write {names[1]}"
+
+
 def find_stale_files(project: ResolvedProject, files: ProjectFiles, directory: str) -> list[Diagnostic]:
     """Report each file in `directory` that `nac resolve` would write or remove. All paths are in one checkout."""
     source = posixpath.relpath(f"/{project.root}", f"/{directory}")
     plan = plan_export(project, files, directory, source=source)
-    hint = f"run `gitops-ctl nac resolve {project.root or '.'} --write {directory or '.'}` and commit the result"
+    hint = f"run `{format_resolve_command(project.root, directory)}` and commit the result"
     findings = (
         (plan.created, "the raw data has this device, but its resolved file is missing"),
         (plan.changed, "the file differs from what the raw data resolves to"),

@@ -19,18 +19,40 @@ MAX_DEVICE_STEPS: Final = 2_000_000
 MAX_PROJECT_STEPS: Final = 100_000_000
 
 
-def resolve_project(files: ProjectFiles, root: str, *, find_type: FindModelType = lambda _: None) -> ResolvedProject:
+class DeviceSelection:
+    """Decides which data files are read and which devices are resolved. This class selects all."""
+
+    def load_data(self, files: RecordingFiles, inputs: ProjectInputs, problems: list[Diagnostic]) -> list[Node]:
+        """Return the documents to merge."""
+        return load_data(files, inputs, problems)
+
+    def includes(self, _name: str, /) -> bool:
+        """Return True if the managed device with this name is to be resolved."""
+        return True
+
+    def wrap_sources(self, inventory: Inventory, files: ProjectFiles) -> tuple[Inventory, ProjectFiles]:
+        """Return what the templates read from."""
+        return inventory, files
+
+
+def resolve_project(
+    files: ProjectFiles,
+    root: str,
+    *,
+    find_type: FindModelType = lambda _: None,
+    selection: DeviceSelection | None = None,
+) -> ResolvedProject:
     """Resolve the project at `root`, a path relative to the checkout. Bad input is reported in `problems`.
 
     `find_type` supplies what only the mapping tables know. It keeps defaults for the items of a list away from devices
     without that list, and it recognizes configuration that is indented too little.
     """
-    recorded = RecordingFiles(files)
+    recorded, selection = RecordingFiles(files), selection or DeviceSelection()
     problems: list[Diagnostic] = []
     project = ResolvedProject(root)
     try:
         inputs = find_inputs(recorded, root)
-        documents = load_data(recorded, inputs, problems)
+        documents = selection.load_data(recorded, inputs, problems)
         inventory = None if _has_errors(problems) else _merge_documents(documents, inputs, root, problems)
         if inventory is not None:
             problems[:] = report_misplaced_keys(inventory, find_type, problems)
@@ -38,8 +60,10 @@ def resolve_project(files: ProjectFiles, root: str, *, find_type: FindModelType 
             skipped = dict(_find_skipped(inventory, inputs))
             managed = [device for device in inventory.devices.values() if device.name not in skipped]
             problems.extend(_check_object_names(managed))
-            resolver = DeviceResolver(inventory, inputs, recorded, find_type, problems)
-            devices = tuple(_resolve_devices(resolver, managed, problems))
+            inventory, sources = selection.wrap_sources(inventory, recorded)
+            resolver = DeviceResolver(inventory, inputs, sources, find_type, problems)
+            selected = [device for device in managed if selection.includes(device.name)]
+            devices = tuple(_resolve_devices(resolver, selected, problems))
             project = ResolvedProject(root, devices, skipped=skipped, model_version=inputs.version or "1.0.0")
     except NacError as error:
         problems.append(error.problem)

@@ -15,6 +15,7 @@ import click
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.nac.stale import StaleDirectory, find_stale_in_commit
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
@@ -70,7 +71,9 @@ def commits(
 
     RANGE is `A..B` or `B`. The default is from the upstream branch to HEAD.
 
-    Exit code: 0 if every commit is accepted, 1 if one is rejected or cannot be verified.
+    The resolved files of the last commit are also compared with its Network as Code data.
+
+    Exit code: 0 if every commit is accepted, 1 if one is rejected or cannot be verified, or if resolved files are stale.
     """
     with open_checkout(directory) as checkout:
         request = checkout.build_range_request(
@@ -81,25 +84,32 @@ def commits(
             request = replace(request, accepted=find_range_start(checkout.store, request=request, cache=VerdictCache()))
         reports = _verify_range(checkout.store, request=request, first_seen=times)
         pushed = _find_rejected_upstream(checkout, request) if range_text is None else None
+    stale = find_stale_in_commit(directory, request.tip)
     if pushed is not None:
-        echo(
-            f"warning: the pushed commit {pushed.commit[:12]} is rejected ({pushed.verdict}), so no later commit "
-            "is accepted, not even a `git revert`.",
-            "  Clear it with `gitops-ctl recover revert` or `gitops-ctl recover ratify`. If a later commit is pinned "
-            "as the root, pass it with --root.",
-            err=True,
-        )
+        _warn_of_rejection(pushed)
     if not reports:
         echo(_explain_empty_range(request), err=True)
     elif request.accepted is None and root is None and output in (OutputFormat.TABLE, OutputFormat.WIDE):
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
-    write_result(_build_result(reports, base=request.accepted or request.root.commit, tip=request.tip), form=output)
+    result = _build_result(reports, stale, base=request.accepted or request.root.commit, tip=request.tip)
+    write_result(result, form=output)
+    echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
     if any(report.refused and not report.refused.is_pending for report in reports) and output is OutputFormat.TABLE:
         echo(
             "if the rejected commits are pushed, run `gitops-ctl recover revert` or `gitops-ctl recover ratify`",
             err=True,
         )
-    return EXIT_REFUSED if any(report.refused for report in reports) else 0
+    return EXIT_REFUSED if stale or any(report.refused for report in reports) else 0
+
+
+def _warn_of_rejection(pushed: CommitReport) -> None:
+    echo(
+        f"warning: the pushed commit {pushed.commit[:12]} is rejected ({pushed.verdict}), so no later commit "
+        "is accepted, not even a `git revert`.",
+        "  Clear it with `gitops-ctl recover revert` or `gitops-ctl recover ratify`. If a later commit is pinned "
+        "as the root, pass it with --root.",
+        err=True,
+    )
 
 
 def _verify_range(
@@ -150,7 +160,7 @@ def _use_commit_times(checkout: Checkout) -> Callable[[str], datetime]:
     return lambda commit: store.commit(commit).committer_time
 
 
-def _build_result(reports: list[CommitReport], *, base: str, tip: str) -> CommandResult:
+def _build_result(reports: list[CommitReport], stale: list[StaleDirectory], *, base: str, tip: str) -> CommandResult:
     refused = [report.commit for report in reports if report.refused]
     verdict = "Accepted" if not refused else next(report.verdict for report in reports if report.refused)
     return CommandResult(
@@ -160,6 +170,7 @@ def _build_result(reports: list[CommitReport], *, base: str, tip: str) -> Comman
             "tip": tip,
             "verdict": verdict,
             "commits": [to_json(report) for report in reports],
+            **({"stale": [item.to_json() for item in stale]} if stale else {}),
         },
         table=Table(COLUMNS, tuple(to_row(report) for report in reports)),
         names=tuple(refused),

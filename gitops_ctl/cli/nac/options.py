@@ -19,7 +19,7 @@ from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
 from gitops_ctl.iosxe.validation.project import validate_project
 from gitops_ctl.nac.files import DirectoryFiles, ProjectFiles
 from gitops_ctl.nac.model import ResolvedDevice, ResolvedProject
-from gitops_ctl.nac.resolve import resolve_project
+from gitops_ctl.nac.resolve import DeviceSelection, resolve_project
 
 MAX_SHOWN_PROBLEMS: Final = 100
 
@@ -38,13 +38,13 @@ def find_model_type(path: tuple[str, ...]) -> type | None:
     return list if "mappings" in shape.kinds else dict if "mapping" in shape.kinds else None
 
 
-def resolve_files(files: ProjectFiles, root: str) -> ResolvedProject:
+def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection | None = None) -> ResolvedProject:
     """Resolve a project against the IOS-XE model. Every command uses this, so that all agree on the result."""
     # The nodes form no cycles, and looking for some takes a third of the time of a large project.
     was_enabled = gc.isenabled()
     gc.disable()
     try:
-        return resolve_project(files, root, find_type=find_model_type)
+        return resolve_project(files, root, find_type=find_model_type, selection=selection)
     finally:
         if was_enabled:
             gc.enable()

@@ -4,10 +4,12 @@ import os
 import tempfile
 from pathlib import Path
 
+from gitops_ctl.cli.nac.options import find_checkout
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
-from gitops_ctl.nac.export import ExportPlan
+from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.nac.model import ResolvedProject
 
 
 class OutputFiles(DirectoryFiles):
@@ -24,6 +26,28 @@ class OutputFiles(DirectoryFiles):
     def read_file(self, path: str) -> bytes:
         file = self._directory / Path(path).name
         return b"" if file.is_symlink() else file.read_bytes()
+
+
+def plan_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
+    """Compare the project at `path`, which has no errors, with the files in `directory`."""
+    checkout, directory = find_checkout(path), directory.resolve()
+    # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
+    return plan_export(
+        project,
+        OutputFiles(checkout, directory),
+        os.path.relpath(directory, checkout),
+        source=Path(os.path.relpath(path.resolve(), directory)).as_posix(),
+        options=options,
+        has_moved=lambda source: not os.path.exists(directory / source),
+    )
+
+
+def write_resolved_files(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
+    """Bring the files in `directory` up to date with the project at `path`, unless the returned plan has problems."""
+    plan = plan_resolved_files(project, path, directory, options)
+    if not plan.problems:
+        write_plan(plan, find_checkout(path), directory.resolve())
+    return plan
 
 
 def write_plan(plan: ExportPlan, checkout: Path, directory: Path) -> None:

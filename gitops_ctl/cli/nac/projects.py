@@ -1,15 +1,18 @@
 """Checks the Network as Code projects of a repository, for devices and for controllers."""
 
+import posixpath
 from collections.abc import Collection, Sequence
 
 from gitops_ctl.app.adapters import ADAPTERS
 from gitops_ctl.cli.nac.options import resolve_files
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.iosxe.validation.repository import check_projects
 from gitops_ctl.nac.controllers.products import select_device_files
+from gitops_ctl.nac.export import format_resolve_command
 from gitops_ctl.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.nac.model import ProjectReport
-from gitops_ctl.network.validation.repository import check_controller_projects
+from gitops_ctl.network.validation.repository import check_controller_projects, check_resolved_file
 
 
 def check_all_projects(
@@ -28,3 +31,10 @@ def check_all_projects(
         needs_resolved_files=needs_resolved_files,
     )
     return [*devices, *controllers]
+
+
+def check_controller_file(files: ProjectFiles, document: Document, root: str) -> tuple[Sequence[Diagnostic], str]:
+    """Return the diagnostics of a resolved NetworkControllerConfig and its data, and the command that writes it."""
+    report, product = check_resolved_file(files, document, root, ADAPTERS)
+    command = format_resolve_command(root, posixpath.dirname(document.file))
+    return report.problems, f"{command} --product {product}" if product else command

@@ -1,6 +1,5 @@
 """`gitops-ctl nac resolve`."""
 
-import os
 import re
 import sys
 from collections.abc import Mapping
@@ -19,11 +18,11 @@ from gitops_ctl.cli.nac.options import (
     select_device,
     show_path,
 )
-from gitops_ctl.cli.nac.output_files import OutputFiles, write_plan
+from gitops_ctl.cli.nac.output_files import plan_resolved_files, write_plan
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, format_json, write_result
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.nac.controllers.products import CONTROLLER_PRODUCTS, IOSXE, PRODUCTS, list_products
-from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export, sort_keys
+from gitops_ctl.nac.export import ExportOptions, ExportPlan, sort_keys
 from gitops_ctl.nac.files import DirectoryFiles
 from gitops_ctl.nac.model import ResolvedProject
 from gitops_ctl.nac.writer import format_yaml
@@ -150,7 +149,7 @@ def _resolve_devices(request: _Request) -> None:
     else:
         options = ExportOptions(request.namespace, request.drift_policy or "", request.secret_name)
         keys = {secret.key for device in project.devices for secret in device.secrets}
-        _write(_plan_devices(project, path, directory.resolve(), options), request, directory, keys)
+        _write(plan_resolved_files(project, path, directory, options), request, directory, keys)
 
 
 def _resolve_controller(request: _Request) -> None:
@@ -196,19 +195,6 @@ def _list_devices(project: ResolvedProject, checkout: Path) -> CommandResult:
     )
     table = Table(("DEVICE", "OBJECT", "CLI", "SECRETS", "KEYS"), rows)
     return CommandResult("NacDevices", {"devices": devices, "skipped": project.skipped}, table)
-
-
-def _plan_devices(project: ResolvedProject, path: Path, directory: Path, options: ExportOptions) -> ExportPlan:
-    checkout = find_checkout(path)
-    # Paths in the plan are relative to the checkout, like those of the data, even if DIR is outside of it.
-    return plan_export(
-        project,
-        OutputFiles(checkout, directory),
-        os.path.relpath(directory, checkout),
-        source=Path(os.path.relpath(path.resolve(), directory)).as_posix(),
-        options=options,
-        has_moved=lambda source: not os.path.exists(directory / source),
-    )
 
 
 def _write(plan: ExportPlan, request: _Request, directory: Path, secrets: set[str]) -> None:

@@ -34,7 +34,7 @@ def check_controller_projects(
     for document in documents:
         root = find_source(document.file, document.tree, kind=KIND)
         if root is not None:
-            report, product = _check_resolved_file(files, document, root, adapters)
+            report, product = check_resolved_file(files, document, root, adapters)
             reports.append(report)
             checked.update((path, product) for path in report.files)
     directories = {posixpath.dirname(path) for path in data_files}
@@ -48,9 +48,10 @@ def check_controller_projects(
     return reports
 
 
-def _check_resolved_file(
+def check_resolved_file(
     files: ProjectFiles, resolved: Document, root: str, adapters: AdapterRegistry
 ) -> tuple[ProjectReport, str]:
+    """Check one resolved file against the project at `root`. Return the report and the product, if it is known."""
     if lost := report_lost_source(files, resolved.file, root):
         return ProjectReport((resolved.file,), (lost,)), ""
     inline = get_object(resolved.tree, "spec", "source", "inline")

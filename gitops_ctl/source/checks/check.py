@@ -118,7 +118,7 @@ class _Check:
         changed = diff_trees(store, merged.before, merged.tree)
         base, head, diagnostics, rendered = self._render((base, base_tree), (head, merged.tree))
         diagnostics += [*self._check_documents(base, head, head_files), *self._check_control_files(changed, policy)]
-        diagnostics += self._check_data((base, base_files), (head, head_files))
+        diagnostics += self._check_data((base, base_files), (head, head_files), changed)
         findings, errors, warnings = summarize_diagnostics(sort_diagnostics(diagnostics))
         incoming = verify_incoming(store, request=self._build_range_request(merged), policy=policy)
         trusted = incoming.signed and not request.is_fork
@@ -245,16 +245,30 @@ class _Check:
             if (document.file, document.blob) not in same:
                 yield from checker.check(document, before=old.find(document))
 
-    def _check_data(self, base: _Revision, head: _Revision) -> list[Diagnostic]:
-        """Return the new diagnostics in the head's raw data. The base is read only if there are any."""
+    def _check_data(self, base: _Revision, head: _Revision, changed: Iterable[PathChange]) -> list[Diagnostic]:
+        """Return the new diagnostics in the head's raw data. The base is read only if there are any.
+
+        Resolved files that are stale in the base too remain an error if the head changes data, and else are a warning.
+        """
+        read: set[str] = set()
 
         def check(documents: DocumentSet, files: Sequence[FileEntry]) -> list[Diagnostic]:
             blobs = {file.path: file.id for file in files if stat.S_ISREG(file.mode)}
-            return check_tree(documents, paths=blobs.keys(), read=lambda path: self._store.blob(blobs[path]))
+
+            def read_blob(path: str) -> bytes:
+                read.add(path)
+                return self._store.blob(blobs[path])
+
+            return check_tree(documents, paths=blobs.keys(), read=read_blob)
 
         diagnostics = check(*head)
         known = {_get_key(diagnostic) for diagnostic in check(*base)} if diagnostics else set()
-        return [diagnostic for diagnostic in diagnostics if _get_key(diagnostic) not in known]
+        stale = [item for item in diagnostics if item.code is ErrorCode.NAC_RESOLVED_STALE and _get_key(item) in known]
+        changes_data = any(change.path in read for change in changed)
+        return [
+            *(item for item in diagnostics if _get_key(item) not in known),
+            *(item if changes_data else replace(item, severity="warning") for item in stale if item.is_error),
+        ]
 
     def _check_control_files(self, changed: Iterable[PathChange], policy: TrustPolicy) -> Iterator[Diagnostic]:
         """Validate changed trust policies and consents as documents. They are never put into effect."""

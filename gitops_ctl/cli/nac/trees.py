@@ -1,0 +1,106 @@
+"""The files of a commit or of a working tree, and the resolved files among them."""
+
+import os
+import posixpath
+import re
+import stat
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.documents.files.selection import EntryT, select_files
+from gitops_ctl.documents.files.worktree import read_entry, scan_worktree
+from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.git.git_cli import list_git_ignored
+from gitops_ctl.nac.export import SOURCE_ANNOTATION, find_source, is_same_source
+from gitops_ctl.nac.files import MAX_FILE_BYTES, DirectoryFiles, ListedFiles, ProjectFiles, RecordingFiles
+from gitops_ctl.nac.model import NacError, Origin
+
+if TYPE_CHECKING:
+    from gitops_ctl.git.store import ObjectStore
+
+_SOURCE_LINE: Final = re.compile(re.escape(SOURCE_ANNOTATION.encode()) + rb"""["']?\s*:\s*[^\n]*""")
+_CONTROLLER_KIND: Final = "NetworkControllerConfig"
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class ResolveTarget:
+    """A project of device data and a directory of its resolved files, both relative to the checkout."""
+
+    root: str
+    directory: str
+
+
+@dataclass(frozen=True, slots=True)
+class RepositoryTree:
+    """One state of a repository. `manifests` are the paths of the files that a Sync would read."""
+
+    files: ProjectFiles
+    manifests: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class ResolvedFiles:
+    """The resolved files of a tree: the paths of those of devices, and the documents of those of controllers."""
+
+    devices: dict[ResolveTarget, list[str]]
+    controllers: list[Document]
+
+
+def open_work_tree(checkout: Path) -> RepositoryTree:
+    """Open the files on disk. Each is read once, so that an edit in the meantime cannot mix two states."""
+    entries = scan_worktree(checkout, excluded=frozenset(list_git_ignored(checkout)))
+    manifests = _list_manifests(entries, lambda entry: read_entry(entry, root=checkout))
+    return RepositoryTree(RecordingFiles(DirectoryFiles(checkout)), manifests)
+
+
+def open_commit_tree(store: "ObjectStore", commit: str) -> RepositoryTree:
+    """Open the files of a commit. As on disk, a symlink to a file of the repository is followed."""
+    from gitops_ctl.git.tree import walk_tree  # noqa: PLC0415 - libgit2 is slow to import
+
+    entries = list(walk_tree(store, store.links(commit).tree))
+    blobs = {entry.path: entry.id for entry in entries if stat.S_ISREG(entry.mode)}
+    for link in (entry for entry in entries if stat.S_ISLNK(entry.mode)):
+        target = posixpath.normpath(posixpath.join(posixpath.dirname(link.path), os.fsdecode(store.blob(link.id))))
+        if target in blobs:
+            blobs[link.path] = blobs[target]
+
+    def read(path: str) -> bytes:
+        if store.size(blobs[path]) > MAX_FILE_BYTES:
+            raise NacError(f"the file is larger than {MAX_FILE_BYTES // 2**20} MiB", Origin(path))
+        return store.blob(blobs[path])
+
+    manifests = _list_manifests(entries, lambda entry: store.blob(entry.id))
+    return RepositoryTree(RecordingFiles(ListedFiles(blobs, read)), manifests)
+
+
+def _list_manifests(entries: Iterable[EntryT], read: Callable[[EntryT], bytes]) -> tuple[str, ...]:
+    selected = select_files(entries, path="", read=read)
+    return tuple(entry.path for entry in (*selected.files, *selected.unrendered))
+
+
+def find_resolved_files(tree: RepositoryTree) -> ResolvedFiles:
+    """Find the resolved files. Of those in one directory that name the same data, only the first is parsed."""
+    found = ResolvedFiles({}, [])
+    groups: dict[tuple[str, bytes], list[str]] = {}
+    for path in tree.manifests:
+        try:
+            data = tree.files.read_file(path)
+        except NacError:
+            continue  # `check` and the Sync report it
+        if not (line := _SOURCE_LINE.search(data)):
+            continue
+        if _CONTROLLER_KIND.encode() in data:
+            documents = load(data, file=path).documents
+            found.controllers.extend(item for item in documents if get_str(item.tree, "kind") == _CONTROLLER_KIND)
+        if path.endswith((".yaml", ".yml")) and b"IOSXEConfig" in data:
+            groups.setdefault((posixpath.dirname(path), line[0]), []).append(path)
+    for (directory, _), paths in groups.items():
+        trees = ((path, item.tree) for path in paths for item in load(tree.files.read_file(path), file=path).documents)
+        root = next((root for path, obj in trees if (root := find_source(path, obj)) is not None), None)
+        if root is not None:
+            same = (item for item in found.devices if item.directory == directory and is_same_source(item.root, root))
+            found.devices.setdefault(next(same, ResolveTarget(root, directory)), []).extend(paths)
+    return found

@@ -1,0 +1,153 @@
+"""Plans the update of a directory of resolved files, and resolves only the devices that it has to."""
+
+import posixpath
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from gitops_ctl.cli.nac.options import resolve_files
+from gitops_ctl.cli.nac.trees import ResolveTarget
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.documents.check.cache import CheckCache, compute_program_key
+from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.iosxe.validation.project import validate_project
+from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export
+from gitops_ctl.nac.files import ProjectFiles, RecordingFiles
+from gitops_ctl.nac.incremental import ChangedDevices, InputDigests, compute_digest
+from gitops_ctl.nac.model import NacError, ResolvedProject
+
+
+@dataclass(frozen=True, slots=True)
+class KnownFile:
+    """The file that a device resolves to: its path, the digest of its bytes, its object and its drift policy."""
+
+    path: str
+    digest: str
+    name: str
+    drift_policy: str
+
+
+@dataclass(frozen=True, slots=True)
+class KnownResult:
+    """The inputs of the last resolve without errors, and the file of each device by its name in the data."""
+
+    inputs: InputDigests = field(default_factory=InputDigests)
+    files: dict[str, KnownFile] = field(default_factory=dict)
+
+
+@dataclass(slots=True)
+class ResolveCache:
+    """Earlier results by project and directory. An entry holds for any commit, because it is keyed by content."""
+
+    program: str = ""
+    results: dict[str, KnownResult] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, slots=True)
+class DirectoryUpdate:
+    """What `nac resolve` would do in one directory.
+
+    Attributes:
+        project: has only the devices that had to be resolved.
+        problems: of the shared data and of those devices. If one is an error, nothing may be written.
+        plan: for those devices; empty if the data cannot be resolved.
+        files: the file of every device after the update; empty if there is an error.
+    """
+
+    target: ResolveTarget
+    project: ResolvedProject
+    problems: tuple[Diagnostic, ...]
+    plan: ExportPlan
+    files: tuple[KnownFile, ...] = ()
+
+
+@contextmanager
+def open_resolve_cache(checkout: Path) -> Iterator[ResolveCache]:
+    """Yield the cache of a checkout, and store it afterwards."""
+    file, program = CheckCache(checkout.resolve(), scope="\0resolve"), compute_program_key()
+    stored = file.load_as(ResolveCache)
+    cache = stored if stored is not None and stored.program == program else ResolveCache(program)
+    before = dict(cache.results)
+    try:
+        yield cache
+    finally:
+        if cache.results != before:
+            file.save(cache)
+
+
+def plan_update(
+    files: ProjectFiles, target: ResolveTarget, cache: ResolveCache, options: ExportOptions = ExportOptions()
+) -> DirectoryUpdate:
+    """Compare a project with its resolved files. The changes are those of a full resolve, whatever `cache` holds.
+
+    Of `options`, only `enforces` may be set.
+    """
+    key = f"{target.root}\0{target.directory}"
+    result = _plan_changed(files, target, cache.results.get(key, KnownResult()), options)
+    result = result or _plan_changed(files, target, KnownResult(), options)
+    assert result is not None  # without an earlier result, all devices are resolved
+    update, known = result
+    if known is not None:
+        cache.results[key] = known
+    return update
+
+
+def _plan_changed(
+    files: ProjectFiles, target: ResolveTarget, known: KnownResult, options: ExportOptions
+) -> tuple[DirectoryUpdate, KnownResult | None] | None:
+    """Return the update and what to remember, or None if it turns out that all devices are needed."""
+    intact = {
+        name: file
+        for name, file in known.files.items()
+        if _digest_file(files, file.path) == file.digest
+        and (file.drift_policy == "revert" or not options.enforces(file.name, file.drift_policy))
+    }
+    selection = ChangedDevices(known.inputs, also=known.files.keys() - intact.keys())
+    project = resolve_files(files, target.root, selection=selection)
+    if not selection.is_valid:
+        return None
+    if project.has_errors:
+        return DirectoryUpdate(target, project, project.problems, ExportPlan()), None
+    kept = {name: file for name, file in intact.items() if not selection.includes(name)}
+    plan = plan_export(
+        project,
+        _FilesWithout(files, {file.path for file in kept.values()}),
+        target.directory,
+        source=posixpath.relpath(f"/{target.root}", f"/{target.directory}"),
+        options=options,
+    )
+    # A new file takes its namespace from the others, and a surplus one may be a copy of one of them.
+    if kept and (plan.created or plan.removed or plan.problems):
+        return None
+    problems = (*validate_project(project), *plan.problems)
+    if any(problem.is_error for problem in problems):
+        return DirectoryUpdate(target, project, problems, plan), None
+    kept.update(_describe_files(files, plan))
+    update = DirectoryUpdate(target, project, problems, plan, tuple(kept.values()))
+    return update, KnownResult(selection.build_digests(), kept)
+
+
+def _describe_files(files: ProjectFiles, plan: ExportPlan) -> Iterator[tuple[str, KnownFile]]:
+    written = plan.created | plan.changed
+    for name, (path, obj) in plan.documents.items():
+        digest = compute_digest(written[path]) if path in written else _digest_file(files, path)
+        yield name, KnownFile(path, digest, get_str(obj, "metadata", "name"), get_str(obj, "spec", "driftPolicy"))
+
+
+def _digest_file(files: ProjectFiles, path: str) -> str:
+    with suppress(NacError):
+        if files.is_file(path):
+            return compute_digest(files.read_file(path))
+    return ""
+
+
+class _FilesWithout(RecordingFiles):
+    """Leaves files out of directory listings."""
+
+    def __init__(self, files: ProjectFiles, hidden: Collection[str]) -> None:
+        super().__init__(files)
+        self._hidden = hidden
+
+    def list_directory(self, path: str) -> list[str]:
+        return [child for child in super().list_directory(path) if child not in self._hidden]
