@@ -144,3 +144,10 @@ POLICY_PATH: Final = ".gitops-ctl/trust.yaml"
 # Here and not with the model, so that `check` reads `spec.cni.helm` without importing pydantic.
 CILIUM_DEFAULT_REPOSITORY: Final = "https://helm.cilium.io"
 CILIUM_DEFAULT_RELEASE: Final = "cilium"
+
+ANNOTATION_NAC_SOURCE: Final = f"{CONFIG_GROUP}/nac-source"
+"""The project that a file was resolved from, as a path relative to the directory of the file."""
+
+RESOLVED_FILES_STALE: Final = "ResolvedFilesStale"
+"""A condition of a GitSource, and its reason while it is true."""
+CHECKING_RESOLVED_FILES: Final = "CheckingResolvedFiles"

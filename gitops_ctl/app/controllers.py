@@ -32,11 +32,13 @@ from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.source.checks.controller import ChecksController, ChecksOptions, SharedCaches
 from gitops_ctl.source.checks.sandbox import CheckSandbox
 from gitops_ctl.source.controller import GitSourceController, GitSourceOptions
+from gitops_ctl.source.resolved_files import StaleSandbox
 from gitops_ctl.sync.controller import SyncController, SyncOptions
 from gitops_ctl.sync.desired.loader import CheckedLoader
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
 PULL_CHECK_MODULE = "gitops_ctl.cli.run.pull_check"
+STALE_CHECK_MODULE = "gitops_ctl.cli.run.stale_check"
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +170,11 @@ class _Builder:
 
     def _build_sources(self) -> GitSourceController:
         options = GitSourceOptions(
-            allow_file=self.allow_file, require_leader=self.require_leader, namespace=self.namespace, timing=self.timing
+            allow_file=self.allow_file,
+            require_leader=self.require_leader,
+            namespace=self.namespace,
+            timing=self.timing,
+            find_stale_files=StaleSandbox(STALE_CHECK_MODULE).find_stale_files,
         )
         return GitSourceController(
             self.client,

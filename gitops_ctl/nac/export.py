@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from gitops_ctl.api.cisco.iosxe_config import MAX_CLI_BLOCK_LENGTH
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_CLI_BLOCKS, MAX_SECRET_REFS
-from gitops_ctl.api.names import CONFIG_API_VERSION, CONFIG_GROUP
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE, CONFIG_API_VERSION
 from gitops_ctl.core.canonical import canonical_json, digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
@@ -18,8 +18,7 @@ from gitops_ctl.nac.files import ProjectFiles
 from gitops_ctl.nac.model import NacError, Origin, ResolvedDevice, ResolvedProject, build_problem
 from gitops_ctl.nac.writer import format_yaml
 
-SOURCE_ANNOTATION: Final = f"{CONFIG_GROUP}/nac-source"
-"""The project that a file was resolved from, as a path relative to the directory of the file."""
+SOURCE_ANNOTATION: Final = ANNOTATION_NAC_SOURCE
 
 DEFAULT_SECRET_NAME: Final = "nac-secrets"  # noqa: S105
 MAX_OBJECT_BYTES: Final = 1280 * 1024

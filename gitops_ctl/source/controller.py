@@ -26,6 +26,7 @@ from gitops_ctl.source.dependencies import GitSourceDependencies, SourceGit
 from gitops_ctl.source.follower import FollowerHooks, SourceFollower
 from gitops_ctl.source.forge_reviews import build_reader_factory
 from gitops_ctl.source.reconciler import GitSourceReconciler
+from gitops_ctl.source.resolved_files import FindStaleFiles, ResolvedFilesChecker
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
 
@@ -38,6 +39,7 @@ class GitSourceOptions:
         namespace: watch only this namespace; empty for all.
         allow_file: accept `file://` URLs.
         require_leader: raises LeadershipLost if the manager may no longer write.
+        find_stale_files: compares resolved files with their data; None turns that off.
     """
 
     workers: int = 12
@@ -45,6 +47,7 @@ class GitSourceOptions:
     allow_file: bool = False
     require_leader: Callable[[], None] = lambda: None
     timing: InformerTiming | None = None
+    find_stale_files: FindStaleFiles | None = None
 
 
 class GitSourceController(ManagedController):
@@ -89,6 +92,7 @@ class GitSourceController(ManagedController):
             reviews=build_reader_factory(client, http=http, clock=client.clock, apps=apps),
             http=http,
             apps=apps,
+            resolved_files=self._add_checker(builder),
         )
         self._deps, self._documents = deps, documents
         self.reconciler = GitSourceReconciler(
@@ -118,6 +122,13 @@ class GitSourceController(ManagedController):
         return SourceFollower(
             self._deps, self._informer, hooks, documents=self._documents, allow_file=self._options.allow_file
         )
+
+    def _add_checker(self, builder: ControllerBuilder) -> ResolvedFilesChecker | None:
+        if self._options.find_stale_files is None:
+            return None
+        checker = ResolvedFilesChecker(self._options.find_stale_files, self._clones, notify=self.request_poll)
+        builder.runs(checker.run)
+        return checker
 
     def _list_sources(self) -> Iterator[JsonObject]:
         return (obj for _, obj in self._informer.cache.items())

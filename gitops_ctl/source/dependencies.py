@@ -17,6 +17,7 @@ from gitops_ctl.kube.resources import Resource
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.source.forge_reviews import ReviewReaderFactory, ReviewReading, connect_forge
 from gitops_ctl.source.pull_evidence import PullEvidenceReader
+from gitops_ctl.source.resolved_files import ResolvedFilesChecker
 from gitops_ctl.trust.chain import RangeRequest
 from gitops_ctl.trust.provenance import AcceptedRevisions
 
@@ -41,6 +42,7 @@ class GitSourceDependencies:
     reviews: ReviewReaderFactory
     http: HttpClient
     apps: GithubAppTokens
+    resolved_files: ResolvedFilesChecker | None = None
 
 
 async def add_remote_settings(deps: GitSourceDependencies, source: GitSource, local: FetchRequest) -> FetchRequest:

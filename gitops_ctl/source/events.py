@@ -32,3 +32,5 @@ def emit_events(events: EventRecorder, obj: JsonObject, *, snapshot: SourceSnaps
     if snapshot.old_tip and not before.old_tip:
         note = f"no newer tip was seen for more than {snapshot.old_tip}"
         events.emit(obj, type="Warning", reason="SourceStale", action="Fetch", note=note)
+    if (stale := snapshot.resolved_files) is not None and stale.status == "True" and stale != before.resolved_files:
+        events.emit(obj, type="Warning", reason="ResolvedFilesStale", action="Judge", note=stale.message)

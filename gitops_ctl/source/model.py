@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.trust.ranges import RecoveryRecord
@@ -78,6 +79,7 @@ class SourceSnapshot:
         old_tip: `spec.maxTipAge` if the tip is older than that, else empty.
         requested_at: the reconcile annotation that this reconcile handles.
         signer: the person responsible for the newest commit accepted here; not stored.
+        resolved_files: whether the resolved files of the accepted revision are stale; None if it has none.
     """
 
     trusted: bool
@@ -95,3 +97,4 @@ class SourceSnapshot:
     old_tip: str = ""
     requested_at: str = ""
     signer: str = ""
+    resolved_files: Condition | None = None

@@ -190,6 +190,7 @@ class GitSourceReconciler:
         state.follow_spec(context.source.spec)
         snapshot = self._restore_snapshot(context.source, state=state, requested=get_reconcile_request(context.obj))
         result, delay_s = await self._attempt(context, snapshot)
+        result = self._add_resolved_files(context, result)
         await self._write_status(context.obj, source=context.source, snapshot=result.snapshot, state=state)
         # An unchanged status is not written, so no conflict would have revealed a newer object.
         self.handle_change(context.key)
@@ -199,6 +200,20 @@ class GitSourceReconciler:
         self._update_revisions(context, result)
         state.poll_due_s = self._deps.clock.boot_s() + delay_s
         return delay_s
+
+    def _add_resolved_files(self, context: GitSourceContext, result: PollResult) -> PollResult:
+        """Return the result with what is known so far about the resolved files. Nothing waits for their check."""
+        checker, check, snapshot = self._deps.resolved_files, context.state.resolved_files, result.snapshot
+        if checker is None:
+            return result
+        if result.verified and result.verified.has_resolved_files and result.request and snapshot.accepted:
+            check.repository, stored = result.request.repository, get_object(context.obj, "status")
+            checker.request(context.key, check, commit=snapshot.accepted.revision, stored=stored)
+        elif result.verified is not None:
+            check.commit, check.condition = "", None
+        if snapshot.requested_at != context.state.snapshot.requested_at:
+            checker.retry(context.key, check)
+        return replace(result, snapshot=replace(snapshot, resolved_files=check.condition))
 
     def _update_revisions(self, context: GitSourceContext, result: PollResult) -> None:
         """Publish or withdraw the revision. Call this only after the status is stored."""

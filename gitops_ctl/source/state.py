@@ -18,6 +18,7 @@ from gitops_ctl.source.acceptance import (
 )
 from gitops_ctl.source.forge_reviews import ReviewReading
 from gitops_ctl.source.model import SourceSnapshot
+from gitops_ctl.source.resolved_files import ResolvedFilesState
 from gitops_ctl.source.verify import SourceCaches, VerificationResult
 from gitops_ctl.source.verify_with_reviews import ReviewedResult, select_retained
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
@@ -77,6 +78,7 @@ class GitSourceState:
     progress_s: float = float("-inf")
     lease: CloneLease | None = None
     stored: JsonObject = field(default_factory=dict)
+    resolved_files: ResolvedFilesState = field(default_factory=ResolvedFilesState)
     is_outdated: bool = False
     _timeout: asyncio.Timeout | None = None
 

@@ -1,7 +1,8 @@
 """Build a GitSource's status from its snapshot.
 
-Ready is the summary, Verified is the verdict on the tip, Stalled means that a user must act, and SourceStale is an
-alarm. No message contains a changing counter, so an unchanged source has an unchanged status.
+Ready is the summary, Verified is the verdict on the tip, Stalled means that a user must act, and SourceStale and
+ResolvedFilesStale are alarms. No message contains a changing counter, so an unchanged source has an unchanged
+status.
 """
 
 from collections.abc import Iterator
@@ -94,7 +95,8 @@ def _rejection_to_json(rejection: Rejection) -> dict[str, JsonValue]:
 
 def build_conditions(snapshot: SourceSnapshot, *, interval_s: float) -> tuple[Condition, ...]:
     """Return all conditions for a snapshot."""
-    return (*_build_ready(snapshot), *_build_verified(snapshot), *_build_stale(snapshot, interval_s=interval_s))
+    alarms = (*_build_stale(snapshot, interval_s=interval_s), *filter(None, [snapshot.resolved_files]))
+    return (*_build_ready(snapshot), *_build_verified(snapshot), *alarms)
 
 
 def _build_ready(snapshot: SourceSnapshot) -> Iterator[Condition]:

@@ -9,6 +9,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.git.clones.layout import has_missing_pack
 from gitops_ctl.git.store import ObjectStore
@@ -33,6 +35,8 @@ class VerificationResult:
     """The (person, review) pairs that counted, for each accepted forge merge that needed evidence."""
     needed: frozenset[str] | None = None
     """The merges whose evidence the provenance rests on; None if there is no provenance."""
+    has_resolved_files: bool = False
+    """The accepted revision has a document that `nac resolve` wrote; False if there is no provenance."""
 
 
 @dataclass(slots=True)
@@ -45,6 +49,7 @@ class SourceCaches:
     """The last computed provenance, with its pinned root and commit."""
     needed: frozenset[str] = frozenset()
     """The merges whose evidence it rests on."""
+    has_resolved_files: bool = False
 
 
 class _RecordingEvidence(UserDict[str, ReviewEvidence]):
@@ -103,7 +108,9 @@ def verify_source(path: Path, *, request: RangeRequest, caches: SourceCaches, li
             if not error.details.needs_inspection:
                 raise
             return VerificationResult(_wait_for_evidence(verdict, error), request.tag, tree, counted=counted)
-        return VerificationResult(verdict, request.tag, tree, provenance, counted, caches.needed)
+        return VerificationResult(
+            verdict, request.tag, tree, provenance, counted, caches.needed, caches.has_resolved_files
+        )
 
 
 def _wait_for_evidence(verdict: RangeVerdict, error: CommitRefused) -> RangeVerdict:
@@ -133,5 +140,8 @@ def _get_provenance(
         caches.provenance, caches.needed = (
             (root, commit, replace(provenance, request=request)),
             frozenset(evidence.used),
+        )
+        caches.has_resolved_files = any(
+            get_str(document.tree, "metadata", "annotations", ANNOTATION_NAC_SOURCE) for document in documents
         )
     return caches.provenance[2]

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE
 from gitops_ctl.cli.cni_status import is_acceptable, list_migration_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
@@ -18,12 +19,16 @@ from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, wri
 from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
+from gitops_ctl.core.conditions import get_condition
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 
 if TYPE_CHECKING:
     from gitops_ctl.kube.client import KubeClient
 
 _REFRESH_S = 1.0
+_CHECK_WAIT_S = 20.0
+"""How long to wait for the manager to compare the resolved files of a new commit with its data."""
+_READY_BY_RESOLVED_FILES = {RESOLVED_FILES_STALE: "False", ErrorCode.CHECK_ENDED.reason: "Unknown"}
 _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "REVISION", "SINCE", "MESSAGE")
 
 
@@ -38,7 +43,7 @@ def status(*, watch: bool, kubeconfig: Path | None, context: str | None, namespa
     Apart from sources and Syncs, kinds that you may not list are omitted.
 
     Exit code: 0 if everything is Ready, 1 otherwise. A migration, drain, rollout or configuration change in progress, a
-    paused configuration and a waiting proposal count as Ready.
+    paused configuration and a waiting proposal count as Ready. A source whose resolved files are stale does not.
     """
     return run_async(_run_status(ClusterTarget(kubeconfig, context, namespace), watch=watch, form=output))
 
@@ -64,13 +69,21 @@ async def list_summaries(client: "KubeClient", *, namespace: str) -> list[JsonOb
 
 async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat) -> int:
     clock = SystemClock()
+    deadline_s = clock.boot_s() + _CHECK_WAIT_S
     shown: tuple[list[JsonObject], str] | None = None
     async with connect(target) as client:
         while True:
             items = await list_summaries(client, namespace=target.namespace)
             hint = await fetch_manager_hint(client, items) if items else ""
+            if not watch and not hint and any(map(_find_running_check, items)) and clock.boot_s() < deadline_s:
+                await clock.sleep(_REFRESH_S / 4)
+                continue
             if (items, hint) != shown:
-                _print_table(items, form=form, repaint=watch and sys.stdout.isatty())
+                _print_table(
+                    [{**item, **_find_running_check(item)} for item in items],
+                    form=form,
+                    repaint=watch and sys.stdout.isatty(),
+                )
                 if hint:
                     echo(hint, err=True)
                 shown = (items, hint)
@@ -78,6 +91,14 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
                 checks = (is_acceptable, is_running, is_in_progress, is_config_pending, is_controller_pending)
                 return 0 if all(any(check(item) for check in checks) for item in items) else 1
             await clock.sleep(_REFRESH_S)
+
+
+def _find_running_check(item: JsonObject) -> JsonObject:
+    """Return the fields that replace those of a Ready source while its resolved files are being checked."""
+    check = get_condition(item, RESOLVED_FILES_STALE) or EMPTY
+    if get_str(item, "ready") != "True" or get_str(check, "reason") != CHECKING_RESOLVED_FILES:
+        return EMPTY
+    return {"ready": "Unknown", "reason": CHECKING_RESOLVED_FILES, "message": get_str(check, "message")}
 
 
 def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bool) -> None:
@@ -145,6 +166,9 @@ def summarize_object(kind: CliKind, obj: JsonObject) -> JsonObject:
     """Summarize a GitSource or Sync. The keys are part of the JSON output."""
     state = get_object(obj, "status")
     ready = get_ready_condition(obj)
+    resolved = get_condition(state, RESOLVED_FILES_STALE) or EMPTY
+    if get_str(ready, "status") == "True" and get_str(resolved, "reason") in _READY_BY_RESOLVED_FILES:
+        ready = {**resolved, "status": _READY_BY_RESOLVED_FILES[get_str(resolved, "reason")]}
     revision = get_str(state, "lastAppliedRevision") or get_str(state, "accepted", "revision")
     return {
         "kind": kind.name,

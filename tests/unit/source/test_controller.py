@@ -13,6 +13,8 @@ import pytest
 from gitops_ctl.api.gitops.kinds import GitSource
 from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, API_VERSION
 from gitops_ctl.api.schemas.crd import build_crd
+from gitops_ctl.cli.commands.status import summarize_object
+from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.errors import Unavailable
 from gitops_ctl.core.ids import NamespacedName
@@ -25,6 +27,7 @@ from gitops_ctl.git.remote.fetch import FetchRequest, RemoteTip
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.source.controller import GitSourceController, GitSourceOptions
+from gitops_ctl.source.resolved_files import FindStaleFiles, StaleReport, StaleRequest
 from gitops_ctl.source.state import MAX_SLOW_PER_NAMESPACE, MAX_SLOW_TOTAL, SLOW_S, has_slot
 from gitops_ctl.source.verify import has_commits
 from gitops_ctl.trust.provenance import AcceptedRevisions
@@ -80,6 +83,7 @@ class Lab:
         self.repo = RepoBuilder(directory / "repo")
         self.root = self.repo.commit({POLICY_PATH: team.policy()})
         self.revisions = AcceptedRevisions()
+        self.find_stale_files: FindStaleFiles | None = None
         self._numbers = count()
         self._running: list[asyncio.Task[None]] = []
 
@@ -94,7 +98,7 @@ class Lab:
             events=EventRecorder(self.client, instance="tests"),
             documents=DocumentCache(),
             http=HttpxClient(clock=self.client.clock),
-            options=GitSourceOptions(allow_file=True),
+            options=GitSourceOptions(allow_file=True, find_stale_files=self.find_stale_files),
         )
         self._running = [asyncio.create_task(controller.run())]
 
@@ -338,3 +342,37 @@ async def test_G17_a_clone_that_lost_a_pack_is_fetched_again_once(lab: Lab, then
     status = await lab.look()
     assert (status["Ready"]["status"], lab.in_force, lab.generations) == ("True", lab.repo.head(), [new])
     assert has_commits(new, lab.root)
+
+
+async def test_stale_resolved_files_are_reported_and_hold_up_nothing(lab: Lab):
+    requests: list[StaleRequest] = []
+    reports: asyncio.Queue[StaleReport | None] = asyncio.Queue()
+
+    async def find(request: StaleRequest) -> StaleReport | None:
+        requests.append(request)
+        return await reports.get()
+
+    async def answer(report: StaleReport | None, reason: str) -> tuple[object, object]:
+        async def read() -> Any:
+            obj: Any = await lab.client.get(f"{SOURCES}/network")
+            return obj if reason in [condition["reason"] for condition in obj["status"]["conditions"]] else None
+
+        reports.put_nowait(report)
+        summary = summarize_object(GIT_SOURCE, await until(read, what=reason))
+        return summary["ready"], summary["reason"]
+
+    lab.find_stale_files = find
+    await lab.restart()
+    assert "ResolvedFilesStale" not in await lab.look()
+    resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
+    first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
+    assert ((await lab.look())["ResolvedFilesStale"]["reason"], lab.in_force) == ("CheckingResolvedFiles", first)
+    assert await answer(None, "CheckEnded") == ("Unknown", "CheckEnded")
+    await lab.look()
+    assert await answer(StaleReport(("stale",), "kept"), "ResolvedFilesStale") == ("False", "ResolvedFilesStale")
+    second = lab.commit()
+    await lab.look()
+    assert await answer(StaleReport(()), "UpToDate") == ("True", "Succeeded")
+    await lab.restart()
+    assert (await lab.look())["ResolvedFilesStale"]["status"] == "False"
+    assert [(request.commit, request.cache) for request in requests] == [(first, ""), (first, ""), (second, "kept")]

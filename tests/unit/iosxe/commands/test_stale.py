@@ -4,11 +4,14 @@ import shlex
 
 import pytest
 
+from gitops_ctl.app.controllers import STALE_CHECK_MODULE
 from gitops_ctl.cli.nac.stale import find_stale_in_checkout, find_stale_in_commit
 from gitops_ctl.cli.run import pull_nac
 from gitops_ctl.source.checks.check import check_pull
+from gitops_ctl.source.resolved_files import StaleRequest, StaleSandbox
 from tests.support.iosxe.nac_checkout import DEVICES, GROUP, PROJECT, TEMPLATE
 from tests.support.source.checks import CheckHarness
+from tests.support.trust.scenario import DEFAULT_RULES
 
 BOTH = ("site/sw1.yaml", "site/sw2.yaml")
 RENAMED = {GROUP: PROJECT[GROUP].replace("users", "staff")}
@@ -64,13 +67,15 @@ def test_a_linked_data_file_is_read_in_a_commit_too(resolved):
 
 @pytest.fixture
 def forge(resolved, tmp_path):
-    made = CheckHarness.make(tmp_path / "forge")
+    made = CheckHarness.make(
+        tmp_path / "forge", rules=[{"paths": ["nac/**"], "verbs": ["edit"], "roles": ["author"]}, *DEFAULT_RULES]
+    )
     made.accept({**PROJECT, **resolved.read_files("site")})
     return made
 
 
 def test_verify_fails_on_an_accepted_commit_with_stale_files(resolved, forge):
-    arguments = ("verify", "commits", "HEAD~..HEAD", "-C", str(forge.directory / "repo"), "-o", "json")
+    arguments = ("verify", "commits", "--root", forge.base, "-C", str(forge.directory / "repo"), "-o", "json")
     forge.accept({GROUP: f"# a remark\n{PROJECT[GROUP]}"})
     assert resolved.run(*arguments).code == 0
     forge.accept(RENAMED)
@@ -87,3 +92,12 @@ def test_files_that_the_base_left_stale_fail_a_pull_request_that_edits_data(forg
     heads = [forge.head(files, signer=forge.team["ann"], branch=name) for name, files in edits.items()]
     reports = [check_pull(forge.order(head)) for head in heads]
     assert [(report.errors, report.warnings) for report in reports] == [(2, 0), (0, 2)]
+
+
+@pytest.mark.slow
+async def test_the_managers_child_process_finds_stale_files_and_is_stopped_at_its_limit(forge):
+    request = StaleRequest(str(forge.scenario.repo.git_dir), forge.accept(RENAMED))
+    report = await StaleSandbox(STALE_CHECK_MODULE).find_stale_files(request)
+    assert report.messages == tuple(item.message for item in find_stale_in_commit(forge.directory / "repo", "HEAD"))
+    assert (len(report.messages), "staff" in report.cache, "sw2" in report.cache) == (1, False, True)
+    assert await StaleSandbox(STALE_CHECK_MODULE, deadline_s=0).find_stale_files(request) is None

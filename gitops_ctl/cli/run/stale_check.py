@@ -1,0 +1,44 @@
+"""The child process in which the manager compares the resolved files of one commit with its data."""
+
+import os
+import sys
+from pathlib import Path
+
+import msgspec
+import pygit2
+
+from gitops_ctl.cli.nac.stale import find_stale_in_tree
+from gitops_ctl.cli.nac.trees import open_commit_tree
+from gitops_ctl.cli.nac.updates import ResolveCache
+from gitops_ctl.core.conditions import LIST_LIMIT, MESSAGE_LIMIT, truncate
+from gitops_ctl.core.sandbox.limits import apply_limits, die_with_parent
+from gitops_ctl.core.system.gc_pause import pause_gc
+from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.source.checks.sandbox import MAPPED_BYTES, NICENESS
+from gitops_ctl.source.resolved_files import MAX_CACHE_BYTES, StaleReport, StaleRequest
+
+
+def check_commit(request: StaleRequest) -> StaleReport:
+    """Compare the resolved files of a commit with its data."""
+    cache = msgspec.json.decode(request.cache, type=ResolveCache) if request.cache else ResolveCache()
+    with ObjectStore.open(Path(request.repository)) as store:
+        stale = find_stale_in_tree(open_commit_tree(store, request.commit), cache)
+    messages = tuple(truncate(item.message, limit=MESSAGE_LIMIT) for item in stale[:LIST_LIMIT])
+    encoded = msgspec.json.encode(cache)
+    return StaleReport(messages, encoded.decode() if len(encoded) <= MAX_CACHE_BYTES else "")
+
+
+def serve(seconds: int, memory_bytes: int) -> None:
+    """Answer one request. A failure leaves the output empty."""
+    die_with_parent()
+    request = msgspec.json.decode(sys.stdin.buffer.read(), type=StaleRequest)
+    os.nice(NICENESS)
+    pygit2.settings.mwindow_mapped_limit = MAPPED_BYTES
+    sys.dont_write_bytecode = True
+    apply_limits(memory_bytes=memory_bytes, cpu_s=seconds + 1, file_bytes=0)
+    with pause_gc():
+        sys.stdout.buffer.write(msgspec.json.encode(check_commit(request)))
+
+
+if __name__ == "__main__":
+    serve(int(sys.argv[1]), int(sys.argv[2]))
