@@ -64,6 +64,7 @@ def trim_config(obj: JsonObject, previous: CachedConfig | None = None) -> Cached
         failed_commits=frozenset(
             get_str(write, "commit") for write in get_objects(status, "history") if _is_failure(write)
         ),
+        lacks_timer=get_str(status, "transactionMode") in ("CandidateWithoutTimer", "WritableRunning"),
         is_writing=bool(get_str(status, "attempt")),
         wants_slot=_wants_slot(status, generation),
         is_checked_since_grant=_is_checked_since_grant(status),

@@ -11,6 +11,8 @@ from gitops_ctl.core.ids import NamespacedName
 HALTED_CHANGE: Final = "HaltedChange"
 """The consent to go on after a halt. Only the manager reads it, so it is no `ConsentType`."""
 
+ROLLBACK_ADVICE: Final = "configure `netconf-yang feature candidate-datastore` on it so that it can roll back"
+
 
 class GrantReason(enum.StrEnum):
     """Values of `status.grant.reason`."""
@@ -71,6 +73,7 @@ class ConfigState:
         plan, outcome: None unless they are about the current generation.
         failed_write: the last write, of whichever generation, if it failed or rolled back.
         failed_commits: of all writes in the history that failed or rolled back.
+        lacks_timer: the device was read and offers no confirmed commit.
         is_writing: the worker has recorded an attempt, of whichever generation.
         wants_slot: the worker is waiting for a slot, or is about to use one.
         is_checked_since_grant: the worker has read the device since the grant last changed state.
@@ -88,6 +91,7 @@ class ConfigState:
     grant: Grant | None = None
     failed_write: ApplyRecord | None = None
     failed_commits: frozenset[str] = frozenset()
+    lacks_timer: bool = False
     is_writing: bool = False
     wants_slot: bool = False
     is_checked_since_grant: bool = False

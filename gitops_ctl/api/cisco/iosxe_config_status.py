@@ -40,6 +40,8 @@ REASON_SLOT_PENDING: Final = "SlotPending"
 """Reason of the condition Ready with which the worker asks the manager for a slot in the budgets."""
 REASON_PROGRESSING: Final = "Progressing"
 """Reason of the condition Ready from the decision to write until the write is recorded."""
+REASON_OPT_IN_MISSING: Final = "UnconfirmedWritesNotAllowed"
+"""Reason of the blocker that `allowUnconfirmedWrites` on the CiscoDevice clears."""
 
 Phase = Literal[
     "Pending",
@@ -62,7 +64,7 @@ ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
 RESEND_CAUSES: Final[Mapping[str, str]] = {
     "VrfChange": "removed and set again, because the VRF changes",
     "SpanningTreeRange": "set again, because its range of VLANs is split",
-    "WholeEntry": "sent again with the rest of its entry",
+    "WholeEntry": "sent with the rest of its entry",
 }
 
 Reason = Annotated[str, Field(max_length=128)]

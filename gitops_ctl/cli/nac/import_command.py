@@ -20,11 +20,13 @@ from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
+from gitops_ctl.iosxe.mapping.data import describe_pointer
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.importer import ImportResult
 from gitops_ctl.iosxe.mapping.native_xml import parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.nac.model import KEPT_SECRET
 
 MAX_XML_BYTES: Final = 64 * 2**20
 _FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
@@ -47,6 +49,7 @@ _XML_HINT: Final = "save the reply to a NETCONF get-config, or the output of `sh
 )
 @click.option("--force", is_flag=True, help="Replace the file if it exists.")
 @click.option("--from-xml", type=_FILE, help="Read a saved configuration instead of a device.")
+@click.option("--env-secrets", is_flag=True, help="Write each secret as an !env reference, for you to give a value.")
 @release_option
 @platform_option
 @cluster_options
@@ -64,8 +67,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
 
     Address, host key and credentials come from the CiscoDevice in --namespace, or from --address and its options. The
     password, or the passphrase of the key, is taken from GITOPS_CTL_DEVICE_PASSWORD, and that of a jump host from
-    GITOPS_CTL_JUMP_PASSWORD; a terminal is asked for a password. Secrets become !env references, and what no table
-    covers is listed.
+    GITOPS_CTL_JUMP_PASSWORD; a terminal is asked for a password. Secrets are not copied and stay as the device has
+    them. What no table covers is listed.
     """
     if not build_object_name(device) or not device.isprintable():
         raise click.BadParameter(
@@ -76,7 +79,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     native, platform = _read_source(device, source)
     profile = Profile(release or _find_release(native), source["platform"] or platform)
-    imported = import_resolvable(parse_native(native, None, profile), profile)
+    imported = import_resolvable(parse_native(native, None, profile), profile, env_secrets=source["env_secrets"])
     text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
     if file is not None:
         _write_file(file, text)
@@ -86,6 +89,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
             "file": str(file or ""),
             "configuration": imported.configuration,
             "secrets": [{"pointer": pointer, "key": key} for pointer, key in keys.items()],
+            "keptSecrets": list(imported.kept_pointers),
             "release": profile.release,
             "platform": profile.platform,
             "unmapped": list(imported.unmapped),
@@ -180,6 +184,9 @@ def _describe(imported: ImportResult, keys: dict[str, str]) -> list[str]:
     if imported.unmapped:
         lines.append("Not imported, and left alone on the device:")
         lines += [f"  {path}" for path in imported.unmapped]
+    if imported.kept_pointers:
+        names = ", ".join(dict.fromkeys(map(describe_pointer, imported.kept_pointers)))
+        lines.append(f"Secrets stay as the device has them until you replace {KEPT_SECRET} with !env KEY: {names}")
     if keys:
         lines.append("Secrets were not copied. The project's Secret needs these keys:")
         lines += [f"  {key}" for key in keys.values()]

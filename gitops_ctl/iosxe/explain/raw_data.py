@@ -11,6 +11,7 @@ from gitops_ctl.iosxe.mapping.importer import ImportResult, import_configuration
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.iosxe.validation.resolved import find_unresolved_values, is_unresolved
+from gitops_ctl.nac.model import KEPT_SECRET
 from gitops_ctl.nac.writer import format_yaml
 
 
@@ -24,8 +25,37 @@ class _EnvTag:
         return f"!env {self.key}"
 
 
-def import_resolvable(observed: ConfigNode, profile: Profile) -> ImportResult:
-    """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped."""
+def import_resolvable(observed: ConfigNode, profile: Profile, *, env_secrets: bool = False) -> ImportResult:
+    """Import a tree. Nodes with text that is unreadable, or not for a resolved file, are removed and listed as unmapped.
+
+    Secrets stay on the device, and so do the entries that a secret names. With `env_secrets`, both get placeholders.
+    """
+    if env_secrets:
+        return _import_readable(observed, profile)
+    named = tuple(_remove_secret_entries(observed, ""))
+    imported = _import_readable(observed, profile)
+    configuration = _keep_secrets(imported.configuration, "", frozenset(imported.secret_pointers))
+    return ImportResult(configuration, (), (*imported.unmapped, *named), imported.secret_pointers)
+
+
+def _remove_secret_entries(observed: ConfigNode, path: str) -> Iterator[str]:
+    for node_id, child in list(observed.children.items()):
+        if child.secret and child.keys:
+            del observed.children[node_id]
+            yield f"{path}/{child.format_step()}"
+        elif child.children:
+            yield from _remove_secret_entries(child, f"{path}/{child.format_step()}")
+
+
+def _keep_secrets(value: Any, pointer: str, secrets: frozenset[str]) -> Any:
+    if isinstance(value, dict):
+        return {key: _keep_secrets(child, f"{pointer}/{key}", secrets) for key, child in value.items()}
+    if isinstance(value, list):
+        return [_keep_secrets(item, f"{pointer}/{position}", secrets) for position, item in enumerate(value)]
+    return KEPT_SECRET if pointer in secrets else value
+
+
+def _import_readable(observed: ConfigNode, profile: Profile) -> ImportResult:
     target = asdict(profile)
     imported = import_configuration(observed, **target)
     if not any(find_unresolved_values(imported.configuration)) and not is_unreadable(str(imported.configuration)):
@@ -63,7 +93,7 @@ def name_secret_keys(device: str, imported: ImportResult) -> dict[str, str]:
 
 
 def format_raw_data(device: str, imported: ImportResult, profile: Profile) -> str:
-    """Return a data file with one device, in which every secret is an `!env` reference."""
+    """Return a data file with one device, in which every placeholder of a secret is an `!env` reference."""
     configuration = _convert(imported.configuration, "", name_secret_keys(device, imported))
     declared = {key: value for key, value in asdict(profile).items() if value}
     item = {"name": device, **({"yang_profile": declared} if declared else {}), "configuration": configuration}

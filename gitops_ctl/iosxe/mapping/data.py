@@ -9,7 +9,7 @@ from typing import Final, Literal, TypeAlias
 from gitops_ctl.core.json_value import JsonValue
 from gitops_ctl.iosxe.mapping.table import DataKind, Shape
 from gitops_ctl.iosxe.mapping.values import format_choices
-from gitops_ctl.nac.model import SECRET_PLACEHOLDER
+from gitops_ctl.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 
 MAX_VALUE_LENGTH: Final = 65_536
 _NOT_XML: Final = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
@@ -36,7 +36,7 @@ class DataValue:
     """One value, as text.
 
     Attributes:
-        unknown: it comes from a Secret that was not read.
+        unknown: it comes from a Secret that was not read, or is `kept` as the device has it.
         used: it had an effect on the result, or was reported.
         expected: valid values at a place that did not accept it.
         needs: a missing key that kept it from having an effect.
@@ -47,6 +47,7 @@ class DataValue:
     shape: Shape
     secret: bool = False
     unknown: bool = False
+    kept: bool = False
     structured: JsonValue = None
     used: bool = False
     expected: tuple[str, ...] = ()
@@ -157,6 +158,8 @@ class DataReader:
             text = self._secrets[pointer]
             value.secret, value.unknown = True, text is None
             value.text = f"{SECRET_PLACEHOLDER} {pointer}" if text is None else text
+        elif value.text == KEPT_SECRET and shape.secret:
+            value.unknown = value.kept = True
         elif value.text == SECRET_PLACEHOLDER:
             return self._reject_value(pointer, "comes from a Secret, but no secret reference has its pointer")
         if len(value.text) > MAX_VALUE_LENGTH:

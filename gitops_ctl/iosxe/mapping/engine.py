@@ -19,6 +19,7 @@ from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.render import TableRenderer
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
+from gitops_ctl.iosxe.mapping.secret_types import find_mistyped_secrets
 from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
 from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
@@ -39,11 +40,17 @@ class InvalidConfiguration(Refused):
 
 
 def validate_configuration(
-    configuration: JsonObject, *, secret_pointers: Iterable[str] = (), release: str = "", platform: str = ""
+    configuration: JsonObject,
+    *,
+    secret_pointers: Iterable[str] = (),
+    release: str = "",
+    platform: str = "",
+    check_secret_types: bool = False,
 ) -> list[MappingDiagnostic]:
     """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked."""
     mask = SecretMask(_get_process_key())
-    return _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))[1]
+    root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))
+    return [*diagnostics, *find_mistyped_secrets(root)] if check_secret_types else diagnostics
 
 
 def render_configuration(
@@ -98,6 +105,9 @@ def _render(
             diagnostics.extend(find_unused(data))
     diagnostics.extend(_finish_tree(root, profile))
     split_vlan_entries(root)
+    for *_, parent, secret in root.secret_leaves:
+        for leaf in parent.children.values():
+            leaf.kept |= secret.kept and leaf.write_only
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
         diagnostics.extend(
             MappingDiagnostic(

@@ -22,6 +22,8 @@ class ImportResult:
     configuration: JsonObject
     secret_pointers: tuple[str, ...]
     unmapped: tuple[str, ...]
+    kept_pointers: tuple[str, ...] = ()
+    """The secrets that the data leaves as the device has them."""
 
 
 def import_configuration(

@@ -221,7 +221,9 @@ class TableRenderer:
                 )
                 raise _InvalidValue
             node.value, node.write_only = text, row.write_only
-            node.secret = self._remember_secrets(sources) or own.secret
+            node.secret, node.kept = self._remember_secrets(sources) or own.secret, own.kept
+            if own.shape.secret and (own.kept or not own.unknown):
+                self._root.secret_leaves.append(cursor)
         elif node.schema.kind != "leaf-list" and (row.value or not row.selects_node) and text != "true":
             if text != "false":
                 self._report(own.pointer, f"invalid {own.label}: expected true or false")
@@ -245,6 +247,11 @@ class TableRenderer:
             parent = cursor[-1]
             name, schema = self._find_child(step, context, cursor)
             filled = [entry] if schema.kind == "leaf-list" else [context.fill(step.keys[key]) for key in schema.keys]
+            if kept := next((value for _, sources in filled for value in sources if value.kept), None):
+                kept.used = True
+                message = f"{kept.label} names its entry, so it cannot stay on the device"
+                self._report(kept.pointer, message, "give it a value, or remove the entry to leave it alone")
+                raise _InvalidValue
             keys = tuple(
                 self._check_value(leaf, text, sources) if sources else text
                 for leaf, (text, sources) in zip(schema.key_nodes, filled, strict=True)
@@ -289,7 +296,7 @@ class TableRenderer:
         raise _InvalidValue
 
     def _remember_secrets(self, values: Iterable[DataValue]) -> bool:
-        secrets = [value.text for value in values if value.secret]
+        secrets = [value.text for value in values if value.secret and not value.kept]
         for text in secrets:
             self._root.mask.remember(text.strip())
         return bool(secrets)

@@ -9,6 +9,7 @@ from gitops_ctl.iosxe.mapping.device_forms import resolve_synonym
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.values import normalize_value
+from gitops_ctl.nac.model import KEPT_SECRET
 
 NodeId: TypeAlias = tuple[str, ...]
 """Identifies a node among its siblings: its name, then its normalized keys."""
@@ -24,6 +25,7 @@ class ConfigNode:
         absent: the data says that the node must not exist.
         declared: the data names the node itself, not only something below it.
         secret: the value, or for an entry a key, is a secret.
+        kept: a secret, or its encryption type, that stays as the device has it.
         permanent, keep: the node is not deleted if it existed before; is never deleted.
         restored: the node is desired because the device had it before, and not because the data declares it.
         pointer: the place in the data that a desired node comes from.
@@ -42,6 +44,7 @@ class ConfigNode:
     declared: bool = False
     secret: bool = False
     write_only: bool = False
+    kept: bool = False
     atomic: bool = False
     permanent: bool = False
     keep: bool = False
@@ -75,14 +78,21 @@ class ConfigNode:
         """Return the value of a leaf without secrets, or `present` for a node that has no value."""
         if self.schema.kind != "leaf" or not self.schema.has_value:
             return "present"
+        if self.kept and self.secret:
+            return KEPT_SECRET
         return REDACTED if secret or self.secret or self.schema.secret else self.value
 
 
 @dataclass(slots=True, eq=False, repr=False, kw_only=True)
 class DesiredConfig(ConfigNode):
-    """The root of a rendered configuration, with the mask that fingerprints its secrets."""
+    """The root of a rendered configuration, with the mask that fingerprints its secrets.
+
+    Attributes:
+        secret_leaves: the nodes from the root to each secret leaf, unless its Secret was not read.
+    """
 
     mask: SecretMask
+    secret_leaves: list[tuple[ConfigNode, ...]] = field(default_factory=list)
 
 
 def build_node_id(name: str, schema: YangNode, keys: tuple[str, ...]) -> NodeId:

@@ -13,6 +13,7 @@ from gitops_ctl.iosxe.mapping.trunk_vlans import ALL_VLANS, allows_same_vlans, i
 from gitops_ctl.iosxe.mapping.values import normalize_value
 from gitops_ctl.iosxe.plan.changes import diff_trees, format_owned_path, list_edit_changes
 from gitops_ctl.iosxe.plan.forms import apply_forms, describe_form
+from gitops_ctl.iosxe.plan.kept_secrets import fill_kept_secrets
 from gitops_ctl.iosxe.plan.model import Change, EditNode, Plan
 from gitops_ctl.iosxe.plan.ordering import order_entries
 from gitops_ctl.iosxe.plan.originals import collect_originals, collect_side_effects, release_restored, restore_originals
@@ -165,11 +166,17 @@ class _Planner:
     def _plan_leaf(
         self, desired: ConfigNode, observed: ConfigNode | None, owned: Ownership | None, parent: ConfigNode | None
     ) -> _NodePlan:
+        if desired.kept:
+            after = Ownership(key=desired.key, keep=True, implicit=True)
+            # Only an entry that the device lost during the write is sent with the value that it had.
+            is_lost = observed is None and not self.verifying
+            return _NodePlan(EditNode("merge", desired, None) if is_lost else None, after, owned or after)
         after = Ownership(key=desired.key, keep=desired.keep)
         if desired.secret or desired.write_only:
             after.fingerprint, after.readable = self.mask.fingerprint(desired.value), observed is not None
             is_lost = observed is None and (parent is None or (owned is not None and owned.readable))
             differs = not self.verifying and (is_lost or owned is None or owned.fingerprint != after.fingerprint)
+            differs &= observed is None or observed.value != desired.value
             claim = None if observed else replace(after, fingerprint=UNKNOWN)
             if differs and owned is not None:
                 # If the outcome of the write is lost, neither the old nor the new value may count as written.
@@ -277,6 +284,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
     mask, planner = desired.mask, _Planner(desired.mask)
     observed = assume_users(observed, ownership, desired)
     declared, waiting, released = restore_originals(desired, observed, ownership)
+    declared, missing_secrets = fill_kept_secrets(declared, observed)
     desired, observed, forms = apply_forms(declared, observed, ownership.forms)
     edits, children, pending = planner.plan_children(desired, observed, ownership, ())
     edit = EditNode("merge", desired, observed, [edit for edit in edits if _is_change(edit)])
@@ -300,6 +308,7 @@ def compute_plan(desired: DesiredConfig, observed: ConfigNode, ownership: Owners
         retained=tuple(format_owned_path(trail, ownership, mask) for trail in planner.retained),
         rewritten=tuple(change for is_verified, change in described if is_verified),
         unverified=tuple(change for is_verified, change in described if not is_verified),
+        missing_secrets=missing_secrets,
     )
 
 

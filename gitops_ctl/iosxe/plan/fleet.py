@@ -15,13 +15,22 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
 
-from gitops_ctl.api.cisco.iosxe_config_status import ConsentType, Grant, GrantState, Halt, Outcome, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_OPT_IN_MISSING,
+    ConsentType,
+    Grant,
+    GrantState,
+    Halt,
+    Outcome,
+    PublishedPlan,
+)
 from gitops_ctl.core.conditions import format_list, truncate
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.fleet.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
 from gitops_ctl.iosxe.model import (
     HALTED_CHANGE,
+    ROLLBACK_ADVICE,
     SETTLED_REASONS,
     SLOT_REASONS,
     ConfigState,
@@ -242,7 +251,8 @@ class _Planner:
         return None
 
     def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
-        wave, consent = self._get_wave(config), _describe_missing_consents(config, declaration)
+        wave = self._get_wave(config)
+        consent = "" if self._describe_blocker(config) else _describe_missing_consents(config, declaration)
         if config.is_settled:
             return _Decision("Granted", GrantReason.COMPLETED, consent)
         if outcome.result == "Blocked":
@@ -255,6 +265,13 @@ class _Planner:
                 "Granted", GrantReason.RETRY_ALLOWED, consent or f"to try again, run {_format_retry(config)}"
             )
         return self._describe_halt(halt, config, declaration)
+
+    def _describe_blocker(self, config: ConfigState) -> str:
+        """Return what would refuse the plan even with its consents, which are not asked for until it is gone."""
+        is_opted_in = self._get_device(config).allows_unconfirmed_writes
+        blockers = config.plan.blockers or () if config.plan else ()
+        found = (item for item in blockers if not (is_opted_in and item.reason == REASON_OPT_IN_MISSING))
+        return next((f"{item.reason}: {item.message}" for item in found), "")
 
     def _find_halt(self, config: ConfigState, declaration: Declaration) -> Halt | None:
         """Return the halt of the object's commit, unless a consent lets the object through."""
@@ -282,11 +299,16 @@ class _Planner:
             return _Decision(
                 "Waiting", GrantReason.PLAN_PENDING, f"waiting for the network worker to read the device{hint}"
             )
+        return self._find_obstacle(config, declaration) or self._decide_by_slot(config)
+
+    def _find_obstacle(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if blocker := self._describe_blocker(config):
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
         if consent := _describe_missing_consents(config, declaration):
             return _Decision("Waiting", GrantReason.CONSENT_REQUIRED, consent)
         if self._get_device(config).is_upgrading:
             return _Decision("Waiting", GrantReason.UPGRADE_IN_PROGRESS, "a software rollout holds the device")
-        return self._decide_by_slot(config)
+        return None
 
     def _decide_by_slot(self, config: ConfigState) -> _Decision | None:
         grant = config.current_grant
@@ -437,8 +459,10 @@ def _describe_missing_consents(config: ConfigState, declaration: Declaration) ->
 def _describe_consent(consent: ConsentType, plan: PublishedPlan, config: ConfigState, declaration: Declaration) -> str:
     if consent == "MassRemoval":
         risk = f"removes {plan.removed_entries} of {plan.owned_entries} owned entries"
+    elif config.lacks_timer:
+        risk = f"changes management access, and the device offers no confirmed commit ({ROLLBACK_ADVICE})"
     else:
-        risk = "changes management access without a confirmed commit"
+        risk = "changes a login, or sends commands for management access, which no rollback covers"
     return f"the plan {risk}: {_format_consent(consent, plan.digest, config, declaration)}"
 
 

@@ -1,4 +1,4 @@
-"""Detects changes that can cut the worker's own access to a device. No I/O.
+"""Detects changes that can cut the access of the worker, or of an administrator, to a device. No I/O.
 
 The rules err on the side of caution: a false alarm costs a consent, a miss can cost a trip to the device.
 """
@@ -11,6 +11,8 @@ from typing import Final
 
 from lxml import etree
 
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.iosxe.plan.model import Change
 from gitops_ctl.iosxe.plan.paths import split_path
 
 _NATIVE: Final = "http://cisco.com/ns/yang/Cisco-IOS-XE-native"
@@ -51,12 +53,14 @@ class ManagementPath:
         vrfs: the empty name stands for the global routing table.
         references: every value that the path mentions, directly or through a definition such as an ACL or a policy.
             Some are secrets.
+        logins: the first path step of each login that the worker or an administrator has: `username[name=admin]`, `enable`.
     """
 
     interfaces: frozenset[tuple[str, str]]
     vrfs: frozenset[str]
     vlans: frozenset[str]
     references: frozenset[str] = field(repr=False)
+    logins: frozenset[str] = frozenset()
 
 
 def build_management_filter() -> etree._Element:
@@ -64,8 +68,8 @@ def build_management_filter() -> etree._Element:
     return etree.Element(f"{{{_NATIVE}}}native")
 
 
-def find_management_path(native: etree._Element | None, address: str) -> ManagementPath:
-    """Return the management path of the device that is reached at `address`.
+def find_management_path(native: etree._Element | None, address: str, username: str = "") -> ManagementPath:
+    """Return the management path of the device that the worker reaches at `address`, as `username`.
 
     If no interface holds the address, as with a host name, DHCP or NAT, every interface with an address counts.
     """
@@ -89,7 +93,21 @@ def find_management_path(native: etree._Element | None, address: str) -> Managem
         texts |= _collect_texts(root, "router", *_VRFS, *_FORWARDING)
     if vlans:
         texts |= _collect_texts(root, "vlan access-map", "vlan configuration-entry", "ip arp inspection")
-    return ManagementPath(frozenset(carriers), vrfs, vlans, _follow_references(root, texts))
+    references = _follow_references(root, texts)
+    return ManagementPath(frozenset(carriers), vrfs, vlans, references, frozenset(_list_logins(root, username)))
+
+
+def is_login_change(change: Change, management: ManagementPath | None = None) -> bool:
+    """Return True if a change alters or removes one of the path's logins; without a path, any login.
+
+    A confirmed commit does not cover this: it proves the worker's login, and nobody else's.
+    """
+    entry, *below = change.steps
+    if entry.partition("[")[0] not in ("username", "enable") or below == ["description"]:
+        return False
+    if management is None:
+        return True
+    return entry in management.logins or (REDACTED in entry and change.operation != "create")
 
 
 def is_management_change(path: str, management: ManagementPath) -> bool:
@@ -129,6 +147,17 @@ def is_management_cli(text: str, management: ManagementPath) -> bool:
         if names.intersection(words) and any(_abbreviates(words, each) for each in (*_VRFS, *_DEFINITION_COMMANDS)):
             return True
     return False
+
+
+def _list_logins(root: etree._Element, worker: str) -> Iterator[str]:
+    """Where the device has an enable secret, any user may be an administrator."""
+    has_enable = bool(_collect_texts(root, "enable secret", "enable password"))
+    if has_enable:
+        yield "enable"
+    for user in _find_all(root, ("username",)):
+        name, privilege = user.findtext("{*}name", ""), user.findtext("{*}privilege", "").strip()
+        if has_enable or privilege == "15" or name.casefold() == worker.casefold():
+            yield f"username[name={name}]"
 
 
 def _follow_references(root: etree._Element, texts: set[str]) -> frozenset[str]:

@@ -7,6 +7,7 @@ from typing import Final, Literal
 
 import msgspec
 
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.mapping.tree import ConfigNode, DesiredConfig
 from gitops_ctl.iosxe.plan.ownership import Ownership
 
@@ -44,6 +45,16 @@ class Change:
     @property
     def is_secret(self) -> bool:
         return bool(self.fingerprint)
+
+    @property
+    def is_redacted(self) -> bool:
+        """True if the value, or the name of an entry without values, is a secret."""
+        return REDACTED in (self.desired, self.observed) or self.steps[-1].endswith(f"={REDACTED}]")
+
+    @property
+    def is_unchanged_type(self) -> bool:
+        """True for an encryption type that is sent only because its secret is."""
+        return self.is_secret and self.desired == self.observed != REDACTED
 
 
 @dataclass(slots=True, eq=False, repr=False)
@@ -98,6 +109,8 @@ class Plan:
         retained: paths of entries that have left the data but stay, because they hold configuration that is not ours.
         rewritten: declared values that the device keeps in another form.
         unverified: declared values, and removals, that were sent and that the device does not show.
+        missing_secrets: pointers of the secrets that are to stay as they are, and that the device lacks. Such a plan
+            is for display only.
     """
 
     changes: tuple[Change, ...]
@@ -112,6 +125,7 @@ class Plan:
     retained: tuple[str, ...]
     rewritten: tuple[Change, ...]
     unverified: tuple[Change, ...]
+    missing_secrets: tuple[str, ...] = ()
 
     @property
     def observed(self) -> ConfigNode:

@@ -73,7 +73,7 @@ def restore_originals(
 
 def _is_declared(desired: DesiredConfig, path: NodePath) -> bool:
     node = find_node(desired, path, desired.mask)
-    return node is not None and (node.exists or node.absent) and not node.restored
+    return node is not None and (node.exists or node.absent) and not (node.restored or node.kept)
 
 
 def _is_excluded(desired: ConfigNode, trail: Trail) -> bool:
@@ -167,6 +167,8 @@ class _Collector:
                 is_changed |= _has_comparable(child) or not self.is_first
                 continue
             record = confirm_record(find_record(observed, owned, self.mask)[0], observed)
+            if record is not None and record.implicit and record.keep:
+                record = None  # a secret that was left alone is still the device's own
             is_changed |= self._collect_existing(child, record, (*trail, observed))
             if desired is not None and record is None and not _has_comparable(child) and not child.children:
                 secrets.append(((*trail, observed), desired))

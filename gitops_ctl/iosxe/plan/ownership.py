@@ -69,6 +69,7 @@ class Ownership(msgspec.Struct, omit_defaults=True, gc=False):
         keep: only what is below the node is removed when it leaves the data.
         atomic: the node is removed as a whole.
         implicit: the device added the node to an entry that we created. It is removed only with that entry.
+            Together with `keep`: a secret, or its type, that the data leaves as the device has it.
         preexisting: the node was on the device before we declared it.
         fingerprint: of the secret or write-only value that was last written; "?" if that is not known.
         readable: the device shows this secret or write-only leaf, so its absence is drift.

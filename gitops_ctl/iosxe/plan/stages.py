@@ -88,6 +88,8 @@ class EditStages:
         self._cleared: dict[EditNode, int] = {}
         """Entries that are removed in an earlier stage than the one that writes them."""
         self._postponements = 0
+        self.rewritten_addresses: set[ConfigNode] = set()
+        """The observed addresses that are removed and set again."""
         for interface in _list_moved_interfaces(parts):
             for path in _ADDRESSES:
                 self._edit = self._write_again(self._edit, (*interface, *path))
@@ -119,10 +121,16 @@ class EditStages:
         elif old.operation == "merge" and (result := old.build_result()).children:
             new = EditNode("replace", result, observed)
             self._cleared[new], self._stages[new] = 0, 1
+            self.rewritten_addresses.add(observed)
         else:
             new = old
         others = [child for child in edit.children if child is not old]
         return edit if new is old else replace(edit, children=[*others, new])
+
+    @property
+    def whole(self) -> EditNode:
+        """The edits of all stages as one."""
+        return self._edit
 
     @property
     def is_last(self) -> bool:

@@ -11,6 +11,7 @@ from gitops_ctl.iosxe.mapping.engine import validate_configuration
 from gitops_ctl.iosxe.mapping.profile import RELEASES, Profile
 from gitops_ctl.iosxe.validation.references import find_dangling_references
 from gitops_ctl.iosxe.validation.secrets import find_secret_leaves
+from gitops_ctl.nac.model import KEPT_SECRET
 
 _MAX_SUGGESTION_CANDIDATES: Final = 200
 """A suggestion compares a name with every candidate, which is quadratic in a large configuration."""
@@ -29,7 +30,11 @@ def check_mapping(
             diagnostic.severity,
         )
         for diagnostic in validate_configuration(
-            configuration, secret_pointers=tuple(secret_pointers), release=profile.release, platform=profile.platform
+            configuration,
+            secret_pointers=tuple(secret_pointers),
+            release=profile.release,
+            platform=profile.platform,
+            check_secret_types=True,
         )
     ]
 
@@ -61,6 +66,6 @@ def check_literal_secrets(
 ) -> Iterator[ObjectDiagnostic]:
     """Yield a warning for each secret whose value is written out. The value is never part of the warning."""
     for leaf in find_secret_leaves(configuration):
-        if leaf.pointer not in secret_pointers:
+        if leaf.pointer not in secret_pointers and leaf.value != KEPT_SECRET:
             message = f"{leaf.path} is a secret, and its value is in Git"
             yield ObjectDiagnostic(ErrorCode.PLAIN_SECRET, message, leaf.pointer, hint, "warning")

@@ -8,6 +8,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfigSpec
 from gitops_ctl.api.cisco.iosxe_config_status import (
+    REASON_OPT_IN_MISSING,
     REASON_PROGRESSING,
     REASON_SLOT_PENDING,
     Grant,
@@ -16,9 +17,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     PublishedPlan,
 )
 from gitops_ctl.core.timestamps import from_rfc3339
+from gitops_ctl.iosxe.model import ROLLBACK_ADVICE
 from gitops_ctl.iosxe.plan.model import Change
+from gitops_ctl.iosxe.worker.blockers import SECRET_REASONS
 from gitops_ctl.iosxe.worker.model import Readiness, Trigger
-from gitops_ctl.iosxe.worker.transaction.model import TransactionMode, TransactionReason
+from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 from gitops_ctl.iosxe.worker.unverified import describe_unverified, list_names
 
 INVALID_REASON: Final = "ConfigurationInvalid"
@@ -96,13 +99,11 @@ def decide(inputs: DecisionInputs) -> ConfigDecision:
 def _decide(inputs: DecisionInputs) -> ConfigDecision:
     plan = inputs.plan
     if inputs.spec.drift_policy == "report":
-        message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
-        if _lacks_rollback(plan, inputs.mode):
-            message += ". Writing it has no automatic rollback and needs spec.allowUnconfirmedWrites on the CiscoDevice"
-        drifted = Readiness("Drifted", "DriftDetected", message, "Ready")
-        return ConfigDecision(ConfigAction.NONE, drifted if plan.counts.total else IN_SYNC, "Drift")
+        return ConfigDecision(ConfigAction.NONE, _find_unusable_secret(plan) or _describe_report(plan), "Drift")
     if (failure := find_failure(inputs.status, plan.generation)) is not None and not inputs.is_due:
         return ConfigDecision(ConfigAction.NONE, describe_failure(failure))
+    if (unusable := _find_unusable_secret(plan)) is not None:
+        return ConfigDecision(ConfigAction.BLOCK, unusable)
     if plan.counts.total == 0:
         return _decide_in_sync(inputs)
     trigger = _find_trigger(inputs)
@@ -112,6 +113,19 @@ def _decide(inputs: DecisionInputs) -> ConfigDecision:
     if trigger == "Drift":
         decision = replace(decision, readiness=replace(decision.readiness, phase="Drifted"))
     return replace(decision, trigger=trigger)
+
+
+def _describe_report(plan: PublishedPlan) -> Readiness:
+    if not plan.counts.total:
+        return IN_SYNC
+    message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
+    message += "".join(f". Before it can be: {blocker.message}" for blocker in plan.blockers or ())
+    return Readiness("Drifted", "DriftDetected", message, "Ready")
+
+
+def _find_unusable_secret(plan: PublishedPlan) -> Readiness | None:
+    found = (blocker for blocker in plan.blockers or () if blocker.reason in SECRET_REASONS)
+    return next((Readiness("Pending", blocker.reason, blocker.message) for blocker in found), None)
 
 
 def find_failure(status: IOSXEConfigStatus, generation: int) -> Outcome | None:
@@ -147,7 +161,7 @@ def permits_plan(grant: Grant | None, plan: PublishedPlan, mode: TransactionMode
     """Return True if the grant covers exactly this plan: its generation, a slot, its consents and the opt-in."""
     if grant is None or not grant.permits_write(plan.generation) or (grant.needs_slot and plan.counts.total):
         return False
-    if _lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes:
+    if plan.blockers or (_lacks_rollback(plan, mode) and not grant.allow_unconfirmed_writes):
         return False
     return _has_consents(grant, plan)
 
@@ -185,6 +199,8 @@ def _find_obstacle(inputs: DecisionInputs, trigger: Trigger) -> ConfigDecision |
         return ConfigDecision(ConfigAction.AWAIT_GRANT, describe_grant(grant, plan.generation))
     if not _has_consents(grant, plan):
         message = f"plan {plan.digest} needs a signed consent ({', '.join(plan.consents_needed)})"
+        if "ManagementChange" in plan.consents_needed and not inputs.mode.has_rollback_timer:
+            message += f". The device offers no confirmed commit; {ROLLBACK_ADVICE}"
         return ConfigDecision(ConfigAction.AWAIT_GRANT, Readiness("Pending", "ConsentRequired", message))
     if trigger == "Drift" and not inputs.is_due and (backoff := _find_backoff(inputs)) is not None:
         return backoff
@@ -209,16 +225,17 @@ def _find_blocker(inputs: DecisionInputs) -> Readiness | None:
     plan, grant = inputs.plan, inputs.status.grant
     if inputs.is_read_only:
         return Readiness("Pending", "WorkerReadOnly", f"{_count_changes(plan)}; the worker runs with --read-only")
-    if inputs.mode is TransactionMode.READ_ONLY:
-        message = "the device offers neither a candidate nor a writable running datastore"
-        return Readiness("Pending", TransactionReason.NOT_WRITABLE.value, message)
-    if grant is None or grant.generation != plan.generation or grant.state == "Denied":
+    # Whether the device has opted in is known only from a grant for this generation.
+    is_decided = read_opt_in(grant, plan.generation) is not None
+    found = (item for item in plan.blockers or () if is_decided or item.reason != REASON_OPT_IN_MISSING)
+    return next((Readiness("Pending", item.reason, item.message) for item in found), None)
+
+
+def read_opt_in(grant: Grant | None, generation: int) -> bool | None:
+    """Return whether the grant allows writes without a rollback; None if it says nothing about this generation."""
+    if grant is None or grant.generation != generation or grant.state == "Denied":
         return None
-    if grant.allow_unconfirmed_writes or not _lacks_rollback(plan, inputs.mode):
-        return None
-    cause = "CLI blocks have" if inputs.mode.has_rollback_timer else f"mode {inputs.mode} has"
-    message = f"{cause} no automatic rollback; set spec.allowUnconfirmedWrites on the CiscoDevice to accept that"
-    return Readiness("Pending", "UnconfirmedWritesNotAllowed", message)
+    return grant.allow_unconfirmed_writes
 
 
 def _lacks_rollback(plan: PublishedPlan, mode: TransactionMode) -> bool:

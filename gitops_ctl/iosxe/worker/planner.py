@@ -2,14 +2,22 @@
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from concurrent.futures import Executor
 from dataclasses import dataclass, field
 from typing import TypeVar
 
 from lxml import etree
 
-from gitops_ctl.api.cisco.iosxe_config_status import MAX_OWNERSHIP_LENGTH, ChangeCounts, ConsentType, PublishedPlan
+from gitops_ctl.api.cisco.iosxe_config_status import (
+    MAX_BLOCKERS,
+    MAX_OWNERSHIP_LENGTH,
+    ChangeCounts,
+    ConsentType,
+    PlanBlocker,
+    PublishedPlan,
+    ResendCause,
+)
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.redact import REDACTED, redact_text
@@ -20,11 +28,15 @@ from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 from gitops_ctl.iosxe.plan.diff import Change, Plan, compute_plan, settle_ownership
-from gitops_ctl.iosxe.plan.management import ManagementPath, is_management_change, is_management_cli
+from gitops_ctl.iosxe.plan.management import ManagementPath, is_login_change, is_management_change, is_management_cli
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
 from gitops_ctl.iosxe.plan.release_change import move_ownership
+from gitops_ctl.iosxe.plan.resends import list_resends
+from gitops_ctl.iosxe.worker.blockers import find_write_blocker, list_secret_blockers
 from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.cli_blocks import list_unsent_blocks
+from gitops_ctl.iosxe.worker.model import ConfigBlocked
+from gitops_ctl.iosxe.worker.secret_refs import SecretValues
 from gitops_ctl.iosxe.worker.store import ConfigStore
 from gitops_ctl.iosxe.worker.transaction.model import CliBlock, PreparedChange, RunningConfig, TransactionMode
 from gitops_ctl.iosxe.worker.unverified import is_accepted
@@ -62,6 +74,11 @@ class Comparison:
         """True if a part of the change would not be undone by the device's own timer."""
         return bool(self.cli) or (bool(self.changes) and not self.mode.has_rollback_timer)
 
+    @property
+    def may_risk_access(self) -> bool:
+        """True if the management path decides whether the change needs a consent."""
+        return self.lacks_rollback or any(map(is_login_change, self.changes))
+
 
 class ConfigPlanner:
     """Plans one generation with one set of secret values. Call `render` first."""
@@ -69,22 +86,24 @@ class ConfigPlanner:
     def __init__(
         self,
         store: ConfigStore,
-        secrets: Mapping[str, str],
+        secrets: SecretValues,
         *,
         mask_key: bytes,
         executor: Executor,
         list_sibling_keys: Callable[[], frozenset[str]],
     ) -> None:
         self._store = store
-        self._secrets = secrets
+        self._secrets = secrets.values
+        self.unread_secrets = secrets.unread
         self._executor = executor
         self._list_sibling_keys = list_sibling_keys
         self._desired: DesiredConfig
         self._profile = Profile()
         self.mask_key = mask_key
         self.mask = SecretMask(mask_key)
-        self.secrets_version = self.mask.fingerprint(canonical_json(secrets).decode())
-        for value in secrets.values():
+        self.secrets_version = self.mask.fingerprint(canonical_json(secrets.values).decode())
+        self.secrets_state = (self.secrets_version, secrets.unread)
+        for value in secrets.values.values():
             self.mask.remember(value)
 
     async def render(self, profile: Profile) -> etree._Element:
@@ -97,7 +116,12 @@ class ConfigPlanner:
         def render() -> etree._Element:
             inline = self._store.inline
             self._desired = render_configuration(
-                inline, secrets=self._secrets, mask=self.mask, release=profile.release, platform=profile.platform
+                inline,
+                secrets=self._secrets,
+                secret_pointers=self.unread_secrets,
+                mask=self.mask,
+                release=profile.release,
+                platform=profile.platform,
             )
             self._profile = profile
             subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
@@ -115,6 +139,9 @@ class ConfigPlanner:
 
     async def move_ownership(self, old: Profile) -> str:
         """Return the stored ownership, which has the forms of `old`, in those of the profile that was rendered for."""
+        for blocker in self.unread_secrets.values():
+            # An entry that a Secret names is found in the record only by that name.
+            raise ConfigBlocked(blocker.reason, blocker.message)
         stored = decode_ownership(self._store.status.ownership or "")
         return await self._run(lambda: _encode_within_limit(move_ownership(stored, old, self._desired)))
 
@@ -125,18 +152,15 @@ class ConfigPlanner:
         moved = self._list_sibling_keys() - store.inline.keys()
         ownership = store.status.ownership or ""
         plan = await self._run(lambda: self._plan(observation.native, release_keys(decode_ownership(ownership), moved)))
-        changes = tuple(plan.changes)
+        changes = tuple(change for change in plan.changes if not change.is_unchanged_type)
         cli = list_unsent_blocks(store.spec.cli, store.status.cli)
-        if store.spec.drift_policy == "report":
-            # Neither a secret on the device nor CLI text can be compared, so neither is drift.
-            changes, cli = tuple(change for change in changes if not _is_incomparable(change)), ()
         blocks = [[block.id, block.content] for block in cli]
         unverified = tuple(item for item in plan.unverified if not is_accepted(item, store.spec.accept_unverified))
         plan_digest = digest([store.uid, store.generation, plan.digest, blocks])
         return Comparison(observation, plan, changes, cli, plan_digest, unverified)
 
     async def publish(self, comparison: Comparison, management: ManagementPath | None) -> PublishedPlan:
-        """Return the plan as status shows it. `management` is needed if a write would lack a rollback.
+        """Return the plan as status shows it. `management` is needed if the comparison `may_risk_access`.
 
         Raises:
             InvalidSpec: status cannot hold what the plan would own.
@@ -147,6 +171,7 @@ class ConfigPlanner:
         consents: list[ConsentType] = ["MassRemoval"] if plan.is_mass_removal else []
         if management is not None and await self._run(lambda: _risks_access(comparison, management)):
             consents.append("ManagementChange")
+        is_written = comparison.changes or comparison.cli or self._store.status.unsaved
         return PublishedPlan(
             generation=self._store.generation,
             digest=comparison.digest,
@@ -157,7 +182,21 @@ class ConfigPlanner:
             removed_entries=plan.removed_entries,
             restored=sum(change.restores for change in comparison.changes) or None,
             consents_needed=tuple(consents),
+            saves_startup=bool(is_written and self._store.spec.write_startup) or None,
+            blockers=self._list_blockers(comparison)[:MAX_BLOCKERS] or None,
         )
+
+    async def list_resends(self, comparison: Comparison) -> list[tuple[ResendCause, Change]]:
+        """Return what a write sends besides the changes."""
+        return await self._run(lambda: list_resends(comparison.plan)) if comparison.changes else []
+
+    def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
+        grant = self._store.status.grant
+        blockers = [*self.unread_secrets.values(), *list_secret_blockers(comparison.plan, self._store.spec.secret_refs)]
+        if comparison.lacks_rollback:
+            is_allowed = grant is not None and grant.allow_unconfirmed_writes
+            blockers += filter(None, [find_write_blocker(comparison.mode, allows_unconfirmed=is_allowed)])
+        return tuple({blocker.message: blocker for blocker in blockers}.values())
 
     async def prepare(self, comparison: Comparison, *, is_repair: bool) -> tuple[PlanSteps, PreparedChange, str]:
         """Return the steps of the write, what to send, and the ownership to record before it is sent."""
@@ -211,6 +250,8 @@ def _is_incomparable(change: Change) -> bool:
 
 def _risks_access(comparison: Comparison, management: ManagementPath) -> bool:
     if any(is_management_cli(block.content, management) for block in comparison.cli):
+        return True
+    if any(is_login_change(change, management) for change in comparison.changes):
         return True
     if comparison.mode.has_rollback_timer:
         return False

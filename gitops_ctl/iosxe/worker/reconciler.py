@@ -21,6 +21,7 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.management import build_management_filter, find_management_path
 from gitops_ctl.iosxe.worker import status as statuses
+from gitops_ctl.iosxe.worker.blockers import SECRET_REASONS
 from gitops_ctl.iosxe.worker.chassis_checks import ChassisCheck
 from gitops_ctl.iosxe.worker.cli_blocks import list_block_states
 from gitops_ctl.iosxe.worker.decision import (
@@ -33,11 +34,20 @@ from gitops_ctl.iosxe.worker.decision import (
     describe_failure,
     describe_grant,
     find_failure,
+    read_opt_in,
 )
 from gitops_ctl.iosxe.worker.dependencies import ConfigWorkerDependencies
 from gitops_ctl.iosxe.worker.device_access import DeviceAccess, access_device
 from gitops_ctl.iosxe.worker.device_profile import format_profile, get_profile, observe_device
-from gitops_ctl.iosxe.worker.model import DEVICE_RETRY_S, ConfigBlocked, Readiness, Trigger, WriteRecord, decode_record
+from gitops_ctl.iosxe.worker.model import (
+    CLUSTER_RETRY_S,
+    DEVICE_RETRY_S,
+    ConfigBlocked,
+    Readiness,
+    Trigger,
+    WriteRecord,
+    decode_record,
+)
 from gitops_ctl.iosxe.worker.planner import Comparison, ConfigPlanner, InvalidSpec
 from gitops_ctl.iosxe.worker.secret_refs import read_secret_values
 from gitops_ctl.iosxe.worker.store import ConfigStore
@@ -56,13 +66,18 @@ class _Schedule:
 
     Attributes:
         inputs: the UID, generation and request that the last reconcile saw.
-        waits: the action that the last reconcile could not get past without another grant.
+        awaits_grant: the last reconcile could not go on without another grant.
+        lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
+        unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
     """
 
     inputs: tuple[str, int, str]
     due_s: float = 0.0
     failures: int = 0
-    waits: ConfigAction | None = None
+    awaits_grant: bool = False
+    lacks_rollback: bool = False
+    opt_in: bool | None = None
+    unusable_secrets: tuple[object, float] = (None, 0.0)
     chassis: ChassisCheck = field(default_factory=ChassisCheck)
 
 
@@ -97,7 +112,7 @@ class ConfigReconciler:
             schedule = self._schedules[key] = _Schedule(inputs)
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
             return left_s
-        schedule.due_s, schedule.waits = 0.0, None
+        schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
         run = _Reconcile(self._deps, store, schedule, self._executor, self._list_sibling_keys)
         delay_s = await run.run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
@@ -107,10 +122,11 @@ class ConfigReconciler:
 async def _keeps_waiting(store: ConfigStore, schedule: _Schedule) -> bool:
     """Handle a changed grant without reading the device, unless the grant may now let a write through."""
     grant = store.status.grant
-    if schedule.waits is None:
+    if schedule.lacks_rollback and schedule.opt_in != read_opt_in(grant, store.generation):
+        schedule.unusable_secrets = (None, 0.0)
+        return False
+    if not schedule.awaits_grant:
         return True
-    if schedule.waits is ConfigAction.BLOCK:
-        return grant is None or not grant.allow_unconfirmed_writes
     if grant is not None and grant.permits_write(store.generation):
         return False
     if store.status.phase == "Pending":
@@ -146,9 +162,7 @@ class _Reconcile:
             if store.spec.drift_policy == "pause":
                 await store.report(store.status.model_copy(update={"plan": None}), PAUSED)
                 return None
-            planner = await self._create_planner()
-            async with access_device(self._deps, self._device_key) as device:
-                return await self._check(device, planner)
+            return await self._check_if_due(await self._create_planner())
         except PlanOutdated:
             return self._back_off(*DEVICE_RETRY_S)
         except ConfigBlocked as blocked:
@@ -175,19 +189,31 @@ class _Reconcile:
             with suppress(ConfigBlocked, InvalidSpec):
                 candidate = await self._create_planner()
                 await candidate.render(get_profile(self._store.status))
-                planner = candidate
+                planner = None if candidate.unread_secrets else candidate
         async with access_device(self._deps, self._device_key) as device:
             secrets = planner.mask.values if planner else ()
             writer = DeviceWriter(self._store, device, record, mask_key=await self._load_key(), secrets=secrets)
             return await writer.recover(planner.has_desired_state if planner else None)
 
+    async def _check_if_due(self, planner: ConfigPlanner) -> float:
+        secrets, compare_at_s = self._schedule.unusable_secrets
+        if secrets == planner.secrets_state and self._worker.clock.boot_s() < compare_at_s:
+            return self._back_off(*CLUSTER_RETRY_S)
+        self._schedule.unusable_secrets = (None, 0.0)
+        async with access_device(self._deps, self._device_key) as device:
+            return await self._check(device, planner)
+
     async def _check(self, device: DeviceAccess, planner: ConfigPlanner) -> float:
         store = self._store
         subtree, profile, comparison = await self._observe(device, planner)
         management = None
-        if comparison.lacks_rollback and store.spec.drift_policy == "revert":
-            native = (await device.read(build_management_filter())).native
-            management = await asyncio.to_thread(find_management_path, native, device.endpoint.address)
+        if comparison.may_risk_access:
+            native, endpoint = (await device.read(build_management_filter())).native, device.endpoint
+            management = await asyncio.to_thread(
+                find_management_path, native, endpoint.address, endpoint.login.username
+            )
+        self._schedule.lacks_rollback = comparison.lacks_rollback
+        self._schedule.opt_in = read_opt_in(store.status.grant, store.generation)
         plan = await planner.publish(comparison, management)
         decision = decide(
             DecisionInputs(
@@ -212,11 +238,18 @@ class _Reconcile:
             writer = DeviceWriter(store, device, record, mask_key=planner.mask_key, secrets=planner.mask.values)
             self._schedule.chassis.note_write()
             return await writer.write(planner, plan, comparison)
-        if decision.action in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
-            self._schedule.waits = decision.action
-        else:
-            self._schedule.failures = 0
-        return self._draw_interval()
+        return self._plan_next_check(planner, decision)
+
+    def _plan_next_check(self, planner: ConfigPlanner, decision: ConfigDecision) -> float:
+        schedule, interval_s = self._schedule, self._draw_interval()
+        if decision.readiness.reason in SECRET_REASONS:
+            # The Secrets are read often. The device is read again only when they change, or at its usual time.
+            schedule.unusable_secrets = (planner.secrets_state, self._worker.clock.boot_s() + interval_s)
+            return self._back_off(*CLUSTER_RETRY_S)
+        schedule.awaits_grant = decision.action is ConfigAction.AWAIT_GRANT
+        if decision.action not in (ConfigAction.AWAIT_GRANT, ConfigAction.BLOCK):
+            schedule.failures = 0
+        return interval_s
 
     async def _observe(
         self, device: DeviceAccess, planner: ConfigPlanner
@@ -250,6 +283,7 @@ class _Reconcile:
             comparison.unverified,
             comparison.plan.rewritten,
             store.inline,
+            await planner.list_resends(comparison),
         )
         if decision.action is ConfigAction.BLOCK:
             status = statuses.set_unsent_outcome(status, "Blocked", decision.readiness, store.generation, now)

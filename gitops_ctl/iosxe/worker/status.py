@@ -20,9 +20,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     IOSXEConfigStatus,
     Outcome,
     OutcomeResult,
+    ResendCause,
 )
 from gitops_ctl.api.fields import ConditionEntry
 from gitops_ctl.core.conditions import Condition, merge_conditions, truncate
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.diff import Change
@@ -96,6 +98,7 @@ def set_differences(
     unverified: Sequence[Change],
     kept: Sequence[Change],
     keys: Collection[str],
+    resends: Sequence[tuple[ResendCause, Change]] = (),
 ) -> IOSXEConfigStatus:
     """List the differences, the values `kept` in another form, and each key's state. Call it after the phase is set."""
     changes = (*planned, *unverified)
@@ -105,12 +108,13 @@ def set_differences(
         FamilyStatus(name=key, state=differing if counts[key] else "InSync", changes=counts[key])
         for key in sorted({*keys, *counts} - {""})
     )
-    entries = tuple(
-        _build_drift_entry(change, is_unverified=index >= len(planned))
-        for index, change in enumerate(changes[:MAX_DRIFT_ENTRIES])
-    )
+    rows: list[tuple[Change, ResendCause | None, bool]] = [(change, None, False) for change in planned]
+    rows += [(change, cause, False) for cause, change in resends]
+    rows += [(change, None, True) for change in unverified]
+    listed = sorted(range(len(rows)), key=lambda index: not _names_secret(rows[index][0]))[:MAX_DRIFT_ENTRIES]
+    entries = tuple(_build_drift_entry(*rows[index]) for index in sorted(listed))
     rewritten = tuple(map(_build_drift_entry, kept[:MAX_REWRITTEN_ENTRIES]))
-    drift = (status.drift or DriftStatus()).model_copy(update={"total": len(changes), "entries": entries})
+    drift = (status.drift or DriftStatus()).model_copy(update={"total": len(rows), "entries": entries})
     return status.model_copy(update={"families": families, "drift": drift, "rewritten": rewritten})
 
 
@@ -191,7 +195,11 @@ def record_write(
     return status.model_copy(update=update)
 
 
-def _build_drift_entry(change: Change, *, is_unverified: bool = False) -> DriftEntry:
+def _names_secret(change: Change) -> bool:
+    return change.is_redacted or REDACTED in change.path
+
+
+def _build_drift_entry(change: Change, resent: ResendCause | None = None, is_unverified: bool = False) -> DriftEntry:
     return DriftEntry(
         operation=change.operation,
         pointer=truncate(change.pointer, limit=MAX_PATH_LENGTH),
@@ -200,6 +208,8 @@ def _build_drift_entry(change: Change, *, is_unverified: bool = False) -> DriftE
         observed=truncate(change.observed, limit=MAX_DRIFT_VALUE_LENGTH) or None,
         restores=change.restores or None,
         unverified=is_unverified or None,
+        secret=change.is_redacted or None,
+        resent=resent,
     )
 
 

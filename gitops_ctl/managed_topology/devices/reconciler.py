@@ -13,7 +13,7 @@ from typing import Any
 
 from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import Condition
+from gitops_ctl.core.conditions import Condition, get_condition
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
@@ -41,7 +41,6 @@ from gitops_ctl.managed_topology.devices.plan.maintenance import (
     MaintenanceInputs,
     MaintenanceStep,
     find_deletion_blocker,
-    get_holder,
     get_upgrade_ref,
     is_open,
     plan_maintenance,
@@ -339,18 +338,13 @@ class _DeviceContext:
             _path(self._device), patch, manager=FIELD_MANAGER_TOPOLOGY, subresource="status"
         )
         self._written.add(self._key, written)
-        for kind, (word, reason, message) in find_changed_conditions(
-            get_object(self._device, "status"), status
-        ).items():
+        before = get_object(self._device, "status")
+        for kind, (word, reason, message) in find_changed_conditions(before, status).items():
             is_bad = (word == "True") is (kind in (names.TOPOLOGY_INCOMPLETE, names.TOPOLOGY_CONFLICT))
-            is_routine = kind == names.MAINTENANCE_READY and self._is_being_configured(status)
+            if kind == names.MAINTENANCE_READY and _is_about_write(status if is_bad else before):
+                continue  # the IOSXEConfig announces its own write
             if is_bad or kind in (names.TOPOLOGY_READY, names.MAINTENANCE_READY):
-                self._deps.emit(self._device, "Warning" if is_bad and not is_routine else "Normal", reason, message)
-
-    def _is_being_configured(self, status: JsonObject) -> bool:
-        """Return True if a configuration write holds the Lease, and no upgrade is left unfinished."""
-        is_write = get_holder(self._get_lease()).startswith(names.HOLDER_WRITE)
-        return is_write and not is_open(get_object(status, "maintenanceSession"))
+                self._deps.emit(self._device, "Warning" if is_bad else "Normal", reason, message)
 
     @property
     def _is_handoff_waiting(self) -> bool:
@@ -409,3 +403,9 @@ def _path(device: JsonObject) -> str:
 
 def _preconditions(device: JsonObject) -> dict[str, str]:
     return {name: get_str(device, "metadata", name) for name in ("uid", "resourceVersion")}
+
+
+def _is_about_write(status: JsonObject) -> bool:
+    """Return True if only a configuration write blocks maintenance. The Lease may have been released since."""
+    is_write = names.HOLDER_WRITE in get_str(get_condition(status, names.MAINTENANCE_READY) or {}, "message")
+    return is_write and not is_open(get_object(status, "maintenanceSession"))

@@ -11,6 +11,7 @@ from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from tests.doubles.apiserver.direct import direct_client
 from tests.support.managed_topology.admission_check import proven
 from tests.support.managed_topology.harness import (
+    DEVICES,
     LEASES,
     OPTIONS,
     POLICY_NAME,
@@ -57,15 +58,18 @@ def test_a_manager_with_the_switch_makes_nodes_by_the_policy_and_binds_its_ledge
     with_device_harness(scenario)
 
 
-def test_a_configuration_write_blocks_maintenance_without_a_warning() -> None:
+def test_a_configuration_write_blocks_maintenance_without_an_event() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.policy()
         await harness.device()
         await harness.start()
         await harness.ready()
-        lease = f"{LEASES}/{mutation_lease_name(NAMESPACE, 'access-1')}"
-        await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": "device-write/config-uid"}})
-        await harness.clock.sleep(30.0)
-        assert [entry[0] for entry in harness.told if entry[1] == "MaintenanceBlocked"] == ["Normal"]
+        lease, told = f"{LEASES}/{mutation_lease_name(NAMESPACE, 'access-1')}", len(harness.told)
+        for holder, reason in (("device-write/config-uid", "MaintenanceBlocked"), (None, "Idle")):
+            await harness.admin.patch_merge(lease, {"spec": {"holderIdentity": holder}})
+            await harness.clock.sleep(30.0)
+            conditions = (await harness.get(f"{DEVICES}/access-1"))["status"]["conditions"]
+            assert [item["reason"] for item in conditions if item["type"] == "MaintenanceReady"] == [reason]
+        assert harness.told[told:] == []
 
     with_device_harness(scenario)

@@ -13,6 +13,7 @@ from gitops_ctl.iosxe.plan.diff import compute_plan
 from gitops_ctl.iosxe.plan.ownership import Ownership
 from gitops_ctl.local.simulators.iosxe.server import SwitchServer
 from gitops_ctl.local.simulators.iosxe.switch import NATIVE, SimulatedSwitch
+from gitops_ctl.nac.model import KEPT_SECRET
 from tests.support.cluster.listed_cluster import listed_cluster
 
 PASSWORD = "login-password"
@@ -48,14 +49,13 @@ def test_an_import_resolves_to_an_empty_plan_and_copies_no_secret(checkout, swit
     done = checkout.run(*direct)
     assert done.code == 0, done.err
     text = (checkout.root / "imported/core.nac.yaml").read_text()
-    assert "secret: !env CORE_AAA_USERNAMES_0_SECRET" in text
     assert "tr0ub4dor" not in text + done.out + done.err
     assert set(switch.requests) == {"get-config", "close-session"}
     (device,) = load_project(checkout.root / "imported").devices
     assert device.configuration["vlan"] == {"vlans": [{"id": 10, "name": "no"}]}
-    desired = render_configuration(device.configuration, secrets=dict.fromkeys(device.secret_pointers, "tr0ub4dor"))
-    changes = compute_plan(desired, parse_native(switch.read()), Ownership()).changes
-    assert [change for change in changes if not change.is_secret] == []
+    assert (device.configuration["aaa"]["usernames"][0]["secret"], device.secrets) == (KEPT_SECRET, ())
+    plan = compute_plan(render_configuration(device.configuration), parse_native(switch.read()), Ownership())
+    assert (plan.changes, plan.missing_secrets) == ((), ())
 
 
 @pytest.mark.parametrize("label", ["HostKeysInvalid", "DeviceHostKeyRefused"])
@@ -85,7 +85,17 @@ def test_access_comes_from_the_cisco_device_and_its_secret(checkout, server, swi
     }
     with listed_cluster(tmp_path, {}, reads=reads) as kubeconfig:
         done = checkout.run(
-            "nac", "import", "--device", "CORE", "-n", "net", "--kubeconfig", str(kubeconfig), "-o", "json"
+            "nac",
+            "import",
+            "--device",
+            "CORE",
+            "-n",
+            "net",
+            "--kubeconfig",
+            str(kubeconfig),
+            "--env-secrets",
+            "-o",
+            "json",
         )
     assert done.json["configuration"]["system"]["hostname"] == "core"
     assert done.json["secrets"] == [{"pointer": "/aaa/usernames/0/secret", "key": "CORE_AAA_USERNAMES_0_SECRET"}]

@@ -15,6 +15,7 @@ from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 DIGEST, OTHER_DIGEST = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 NO_TIMER = TransactionMode.WRITABLE_RUNNING
 OPT_IN = {"allowUnconfirmedWrites": True}
+NO_OPT_IN = ["UnconfirmedWritesNotAllowed"]
 NO_SLOT = {"needsSlot": True}
 APPLIED = {"result": "Applied", "secretsVersion": "v1"}
 BACKOFF = {"repairs": 3, "nextRepairAt": "2026-01-01T01:00:00Z"}
@@ -27,7 +28,8 @@ def build_inputs(*, policy="revert", counts=None, consents=(), **given):
         status["grant"] = {"generation": 2, "state": "Granted", **grant}
     if outcome := given.pop("outcome", None):
         status["outcome"] = {"generation": 2, "at": "2026-01-01T00:00:00Z", **outcome}
-    counts = {"update": 1} if counts is None else counts
+    plan = {"generation": 2, "digest": DIGEST, "counts": {"update": 1} if counts is None else counts}
+    plan |= {"consentsNeeded": consents, "blockers": [{"reason": reason} for reason in given.pop("blockers", ())]}
     defaults = {
         "mode": TransactionMode.CONFIRMED_COMMIT,
         "secrets_version": "v1",
@@ -37,7 +39,7 @@ def build_inputs(*, policy="revert", counts=None, consents=(), **given):
     return DecisionInputs(
         spec=parse(IOSXEConfigSpec, {"deviceRef": {"name": "a"}, "source": {"inline": {}}, "driftPolicy": policy}),
         status=parse(IOSXEConfigStatus, status),
-        plan=parse(PublishedPlan, {"generation": 2, "digest": DIGEST, "counts": counts, "consentsNeeded": consents}),
+        plan=parse(PublishedPlan, plan),
         now=datetime(2026, 1, 1, 0, 30, tzinfo=UTC),
         **{**defaults, **given},
     )
@@ -63,11 +65,14 @@ def consent_to(digest):
         ({"counts": {}, "unsaved": True, "mode": NO_TIMER}, "WRITE Saving Change"),
         ({"counts": {}, "unsaved": True, "grant": None, "outcome": APPLIED}, "NONE InSync Change"),
         ({"is_read_only": True}, "BLOCK WorkerReadOnly Change"),
-        ({"mode": TransactionMode.READ_ONLY, "grant": OPT_IN}, "BLOCK DeviceNotWritable Change"),
+        ({"mode": TransactionMode.READ_ONLY, "blockers": ["DeviceNotWritable"]}, "BLOCK DeviceNotWritable Change"),
         ({"mode": TransactionMode.SESSION_BOUND_COMMIT}, "WRITE Progressing Change"),
-        ({"mode": NO_TIMER}, "BLOCK UnconfirmedWritesNotAllowed Change"),
+        ({"blockers": NO_OPT_IN, "consents": ["ManagementChange"]}, "BLOCK UnconfirmedWritesNotAllowed Change"),
         ({"mode": NO_TIMER, "grant": OPT_IN}, "WRITE Progressing Change"),
-        ({"counts": {"cli": 1}}, "BLOCK UnconfirmedWritesNotAllowed Change"),
+        ({"blockers": NO_OPT_IN, "grant": None}, "AWAIT_GRANT GrantPending Change"),
+        ({"blockers": NO_OPT_IN, "policy": "report"}, "NONE DriftDetected Drift"),
+        ({"blockers": ["SecretInvalid"], "counts": {}}, "BLOCK SecretInvalid Change"),
+        ({"blockers": ["SecretInvalid"], "counts": {}, "policy": "report"}, "NONE SecretInvalid Drift"),
         ({"consents": ["MassRemoval"], "grant": consent_to(OTHER_DIGEST)}, "AWAIT_GRANT ConsentRequired Change"),
         ({"consents": ["MassRemoval"], "grant": consent_to(DIGEST)}, "WRITE Progressing Change"),
         (

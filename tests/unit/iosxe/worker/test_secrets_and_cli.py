@@ -26,13 +26,18 @@ def list_states(status):
     [(None, "SecretMissing"), ({"other": "x"}, "SecretMissing"), ({"kind": "Opaque", "backup": "x"}, "SecretInvalid")],
     ids=["no-secret", "no-key", "other-type"],
 )
-def test_an_unusable_secret_is_waited_for_without_contacting_the_device(tmp_path, secret, reason):
+def test_an_unusable_secret_blocks_the_write_and_not_the_comparison(tmp_path, secret, reason):
     async def scenario(rig):
         if secret:
             await rig.store_secret(**secret)
-        await rig.declare(USER, secretRefs=REFS)
-        status = await rig.wait_for_reason(reason)
-        assert (status["outcome"]["result"], list(rig.switch.requests)) == ("Blocked", [])
+        for policy in ("report", "revert"):
+            await rig.declare(USER | build_vlans(10), secretRefs=REFS, driftPolicy=policy)
+            status = await rig.wait_for_reason(reason)
+            assert (find_condition(status).status, status["drift"]["total"]) == ("False", 2)
+            assert [blocker["reason"] for blocker in status["plan"]["blockers"]] == [reason]
+        requests = len(rig.switch.requests)
+        await rig.clock.sleep(200)
+        assert (status["outcome"]["result"], rig.count_writes(), len(rig.switch.requests)) == ("Blocked", 0, requests)
         await rig.store_secret(backup="tulip-one\n")
         await rig.wait_for_reason("InSync")
         assert ">tulip-one<" in rig.read_xml()
@@ -51,6 +56,7 @@ def test_a_secret_is_sent_again_when_it_is_rotated_or_the_key_is_lost_and_is_nev
         await rig.store_secret(backup="tulip-two")
         await rig.wait_for(lambda status: len(status["history"]) == 2, within_s=300)
         assert "tulip-two" in rig.read_xml()
+        rig.switch.edit("<username><name>backup</name><secret><secret>$9$hashed</secret></secret></username>")
         (tmp_path / KEY_FILE).unlink()
         await rig.restart()
         await rig.clock.sleep(900)
@@ -58,7 +64,8 @@ def test_a_secret_is_sent_again_when_it_is_rotated_or_the_key_is_lost_and_is_nev
         assert [entry["trigger"] for entry in status["history"]] == ["SecretRotation", "SecretRotation", "Change"]
         await rig.declare(USER, secretRefs=REFS, driftPolicy="report")
         await rig.store_secret(backup="tulip-three")
-        assert (await rig.wait_for_reason("InSync"))["drift"]["total"] == 0
+        (entry,) = (await rig.wait_for_reason("DriftDetected"))["drift"]["entries"]
+        assert (entry["operation"], entry["pointer"], entry["secret"]) == ("update", REFS[0]["pointer"], True)
         assert "tulip" not in rig.collect_output()
 
     run_with_worker(tmp_path, scenario)
