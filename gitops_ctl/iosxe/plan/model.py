@@ -91,7 +91,9 @@ class EditNode:
             for node in (*child.displaced, *([child.node] if child.operation == "remove" or child.move_last else [])):
                 del children[node.node_id]
             if child.operation != "remove":
-                children[child.node.node_id] = child.build_result()
+                result = children[child.node.node_id] = child.build_result()
+                if result.schema.kind == "container" and not (result.children or result.unmapped):
+                    del children[child.node.node_id]
         return replace(self.node, children=children)
 
 
