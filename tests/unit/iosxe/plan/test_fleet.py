@@ -2,7 +2,7 @@
 
 import pytest
 
-from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
+from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent, PlanBlocker
 from gitops_ctl.iosxe.plan.fleet import START_TIMEOUT
 from tests.support.iosxe.configs import an_outcome
 from tests.support.iosxe.fleet import DIGEST, FIRST, OTHER_DIGEST, SECOND, Fleet, a_plan, a_policy, key
@@ -303,3 +303,15 @@ def test_status_writes_grow_linearly_with_the_fleet():
         assert 1 <= len(granted) <= 4
         fleet.report(granted[0], "Applied")
     assert fleet.writes <= 4 * 60
+
+
+def test_a_consent_is_asked_for_only_once_the_device_has_opted_in():
+    fleet = Fleet("a")
+    plan = a_plan(consents_needed=("ManagementChange",), blockers=(PlanBlocker(reason="UnconfirmedWritesNotAllowed"),))
+    for outcome in (None, an_outcome("Blocked")):
+        fleet.observe("a", plan=plan.to_dict(), outcome=outcome, transactionMode="WritableRunning")
+        assert (fleet.reconcile(), DIGEST in fleet.grant("a").message) == (["DeviceBlocked"], False)
+    fleet.set("a", outcome=None)
+    fleet.set_device("a", allows_unconfirmed_writes=True)
+    assert fleet.reconcile() == ["ConsentRequired"]
+    assert "netconf-yang feature candidate-datastore" in fleet.grant("a").message
