@@ -101,6 +101,11 @@ def _find_checkout_cluster() -> CheckoutCluster | None:
     return read_checkout_cluster(directory if isinstance(directory, Path) else Path())
 
 
+def is_cluster_named(target: ClusterTarget) -> bool:
+    """Return True if an option, KUBECONFIG or the checkout names the cluster, so that it is no mere default."""
+    return bool(target.kubeconfig or target.context or os.environ.get("KUBECONFIG") or _find_checkout_cluster())
+
+
 def kubeconfig_options(function: _FunctionT) -> _FunctionT:
     """Add `--kubeconfig` and `--context` to a cluster-wide command."""
     for option in (

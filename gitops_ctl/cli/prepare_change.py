@@ -10,7 +10,7 @@ import shlex
 import stat
 import sys
 import tempfile
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -149,8 +149,15 @@ def build_block_edits(document: DocumentLocation, *, pointer: str, value: JsonVa
     return (YamlEdit(document.index, pointer, "add", after=value),)
 
 
-def apply_edits(document: DocumentLocation, edits: Sequence[YamlEdit], *, meaning: str, unchanged_message: str) -> int:
-    """Write the edits, print the diff and what it means, and return the exit code.
+def apply_edits(
+    document: DocumentLocation,
+    edits: Sequence[YamlEdit],
+    *,
+    meaning: str,
+    unchanged_message: str,
+    check: Callable[[bytes], None] = lambda _content: None,
+) -> int:
+    """Write the edits, print the diff and what it means, and return the exit code. `check` may refuse the result.
 
     Raises:
         SpliceRefused: the text cannot be edited in place. Nothing was written.
@@ -164,6 +171,7 @@ def apply_edits(document: DocumentLocation, edits: Sequence[YamlEdit], *, meanin
         if len(edits) != 1 or edits[0].op != "add" or not edits[0].pointer.startswith("/metadata/"):
             raise
         changed = splice_addition(document.text, edits[0])  # `metadata: {name: …}`
+    check(changed)
     replace_file(document.file, changed, before=document.text)
     print_change(document.file, before=document.text, after=changed)
     print_signing_steps(document.file, meaning=meaning)

@@ -2,9 +2,10 @@
 
 import hashlib
 import re
+from collections.abc import Sequence
 from datetime import timedelta
 from pathlib import Path
-from typing import Final, get_args
+from typing import Any, Final, get_args
 
 import click
 import yaml
@@ -23,6 +24,7 @@ from gitops_ctl.api.names import (
     API_VERSION,
 )
 from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.prepare_change import (
     EXIT_CHANGED,
@@ -41,6 +43,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.edit.editor import YamlEdit
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.rules.annotations import list_annotations
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
@@ -50,13 +53,15 @@ DELETED_BLOB: Final = "0" * 40
 
 _FILE = click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 _NAME = click.option("--name", default="", metavar="NAME", help="Name of the object, if the file declares several.")
+_NO_CHECK = click.option("--no-check", is_flag=True, help="Write the consent even if it would be refused.")
 
 
 @click.group()
 def consent() -> None:
     """Write a consent annotation or a Consent document, for you to sign.
 
-    Nothing is committed or sent. Exit code: 2 if the checkout was changed, 0 if the consent already exists, 1 on error.
+    Nothing is committed or sent. An annotation that your key may not sign, or that would have no effect, is refused.
+    Exit code: 2 if the checkout was changed, 0 if the consent already exists, 1 on error.
     """
 
 
@@ -64,7 +69,8 @@ def consent() -> None:
 @click.argument("mode", type=click.Choice(("enabled", "replaced")))
 @_FILE
 @_NAME
-def switch(mode: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+def switch(mode: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to migrating the TalosCluster in FILE to the kube-proxy mode MODE."""
     document = find_document(file, kind="TalosCluster", name=name)
     edits = build_annotation_edits(document, name=ANNOTATION_CONFIRM_SWITCH, value=mode)
@@ -72,47 +78,44 @@ def switch(mode: str, file: Path, *, name: str) -> int:
         f"{document.id} already consents to {mode}. To renew a consumed consent, remove it in one commit and add "
         "it again in a later one"
     )
-    return apply_edits(
-        document,
-        edits,
-        meaning=f"This consents to migrating {document.id} to the kube-proxy mode {mode}.",
-        unchanged_message=known,
-    )
+    meaning = f"This consents to migrating {document.id} to the kube-proxy mode {mode}."
+    return _write(document, edits, meaning, known, no_check=no_check)
 
 
 @consent.command()
 @click.argument("uid")
 @_FILE
 @_NAME
-def recreate(uid: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+def recreate(uid: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to recreating the object in FILE, whose live UID is UID."""
     document = find_document(file, kind="", name=name)
     _require_valid(ANNOTATION_RECREATE, uid, document)
     edits = build_annotation_edits(document, name=ANNOTATION_RECREATE, value=uid)
     meaning = f"This consents to deleting {document.id} with the UID {uid} and creating it again."
-    return apply_edits(document, edits, meaning=meaning, unchanged_message=f"{document.id} already consents to {uid}")
+    return _write(document, edits, meaning, f"{document.id} already consents to {uid}", no_check=no_check)
 
 
 @consent.command()
 @click.argument("digest")
 @_FILE
 @_NAME
-def prune(digest: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+def prune(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to the Sync in FILE pruning exactly the set DIGEST."""
     document = find_document(file, kind="Sync", name=name)
     _require_valid(ANNOTATION_ALLOW_PRUNE, digest, document)
     edits = build_annotation_edits(document, name=ANNOTATION_ALLOW_PRUNE, value=digest)
     meaning = f"This consents to {document.id} pruning the set {digest}."
-    return apply_edits(
-        document, edits, meaning=meaning, unchanged_message=f"{document.id} already consents to {digest}"
-    )
+    return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=no_check)
 
 
 @consent.command()
 @click.argument("digest")
 @_FILE
 @_NAME
-def drain(digest: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+def drain(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to one drain of the ClusterQueue in FILE.
 
     DIGEST identifies the change; `plan topology` and `explain queue` print it.
@@ -123,6 +126,7 @@ def drain(digest: str, file: Path, *, name: str) -> int:
         digest,
         meaning="This consents to one drain of {object} for the change {digest}. Workloads that hold quota in it are "
         "evicted.",
+        no_check=no_check,
     )
 
 
@@ -130,7 +134,8 @@ def drain(digest: str, file: Path, *, name: str) -> int:
 @click.argument("digest")
 @_FILE
 @_NAME
-def node_drop(digest: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+def node_drop(digest: str, file: Path, *, name: str, no_check: bool) -> int:
     """Consent to dropping the Node set DIGEST from the TopologySource in FILE.
 
     This overrides the drop guard.
@@ -140,6 +145,7 @@ def node_drop(digest: str, file: Path, *, name: str) -> int:
         ANNOTATION_ALLOW_NODE_DROP,
         digest,
         meaning="This consents to removing the labels of {object} from the Node set {digest}.",
+        no_check=no_check,
     )
 
 
@@ -147,45 +153,75 @@ def node_drop(digest: str, file: Path, *, name: str) -> int:
 @click.argument("digest")
 @_FILE
 @_NAME
-def mass_removal(digest: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+@cluster_options
+def mass_removal(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
     """Consent to a plan that removes much of a device's configuration.
 
     DIGEST identifies the plan of the IOSXEConfig in FILE.
     """
     document = find_document(file, kind="IOSXEConfig", name=name)
     risk = "removes many entries from the device"
-    return _consent_to_config(document, ANNOTATION_ALLOW_MASS_REMOVAL, digest, subject="plan", risk=risk)
+    return _consent_to_config(
+        document,
+        ANNOTATION_ALLOW_MASS_REMOVAL,
+        digest,
+        subject="plan",
+        risk=risk,
+        target=None if no_check else ClusterTarget(**cluster),
+    )
 
 
 @consent.command("management-change")
 @click.argument("digest")
 @_FILE
 @_NAME
-def management_change(digest: str, file: Path, *, name: str) -> int:
-    """Consent to a plan that changes management access without automatic rollback.
+@_NO_CHECK
+@cluster_options
+def management_change(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
+    """Consent to a plan that changes a login, or management access without automatic rollback.
 
     DIGEST identifies the plan of the IOSXEConfig in FILE.
     """
     document = find_document(file, kind="IOSXEConfig", name=name)
-    risk = "changes management access; the device will not roll back if that cuts the connection"
-    return _consent_to_config(document, ANNOTATION_ALLOW_MANAGEMENT_CHANGE, digest, subject="plan", risk=risk)
+    risk = "changes management access; the device will not roll back if that locks someone out"
+    return _consent_to_config(
+        document,
+        ANNOTATION_ALLOW_MANAGEMENT_CHANGE,
+        digest,
+        subject="plan",
+        risk=risk,
+        target=None if no_check else ClusterTarget(**cluster),
+    )
 
 
 @consent.command("halted-change")
 @click.argument("digest")
 @_FILE
 @_NAME
-def halted_change(digest: str, file: Path, *, name: str) -> int:
+@_NO_CHECK
+@cluster_options
+def halted_change(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
     """Consent to writing a change that failed on another device.
 
     DIGEST identifies the halt of the IOSXEConfig in FILE. If the write succeeds, the other halted devices follow.
     """
     document = find_document(file, kind="IOSXEConfig", name=name)
     risk = "failed on another device; if it succeeds here, the other halted devices get it too"
-    return _consent_to_config(document, ANNOTATION_ALLOW_HALTED_CHANGE, digest, subject="halted change", risk=risk)
+    return _consent_to_config(
+        document,
+        ANNOTATION_ALLOW_HALTED_CHANGE,
+        digest,
+        subject="halted change",
+        risk=risk,
+        target=None if no_check else ClusterTarget(**cluster),
+    )
 
 
-def _consent_to_config(document: DocumentLocation, annotation: str, digest: str, *, subject: str, risk: str) -> int:
+def _consent_to_config(
+    document: DocumentLocation, annotation: str, digest: str, *, subject: str, risk: str, target: ClusterTarget | None
+) -> int:
+    """Without a `target`, nothing is checked."""
     if not re.fullmatch(patterns.DIGEST, digest):
         raise Refused(
             f"{annotation} needs the digest of the {subject}: sha256: and 64 hex digits",
@@ -195,21 +231,33 @@ def _consent_to_config(document: DocumentLocation, annotation: str, digest: str,
         )
     edits = build_annotation_edits(document, name=annotation, value=digest)
     meaning = f"This consents to the {subject} {digest} of {document.id}, which {risk}."
-    return apply_edits(
-        document, edits, meaning=meaning, unchanged_message=f"{document.id} already consents to {digest}"
-    )
+    if edits and target is not None:
+        from gitops_ctl.cli.consent_checks import require_effective  # noqa: PLC0415 - it loads Git and the API client
+
+        require_effective(document, annotation, digest, target)
+    return _write(document, edits, meaning, f"{document.id} already consents to {digest}", no_check=target is None)
 
 
-def _consent_to_digest(document: DocumentLocation, annotation: str, digest: str, *, meaning: str) -> int:
+def _consent_to_digest(
+    document: DocumentLocation, annotation: str, digest: str, *, meaning: str, no_check: bool
+) -> int:
     from gitops_ctl.app.domains import scheduling as domain  # noqa: PLC0415 - only needed here
 
     domain.register()
     _require_valid(annotation, digest, document)
     edits = build_annotation_edits(document, name=annotation, value=digest)
     known = f"{document.id} already consents to {digest}"
-    return apply_edits(
-        document, edits, meaning=meaning.format(object=document.id, digest=digest), unchanged_message=known
-    )
+    return _write(document, edits, meaning.format(object=document.id, digest=digest), known, no_check=no_check)
+
+
+def _write(document: DocumentLocation, edits: Sequence[YamlEdit], meaning: str, known: str, *, no_check: bool) -> int:
+    def check(content: bytes) -> None:
+        if not no_check:
+            from gitops_ctl.cli.consent_checks import require_authorized  # noqa: PLC0415 - it loads Git
+
+            require_authorized(document.file, content)
+
+    return apply_edits(document, edits, meaning=meaning, unchanged_message=known, check=check)
 
 
 def _require_valid(annotation: str, value: str, document: DocumentLocation) -> None:

@@ -1,0 +1,99 @@
+"""Refuse a consent that the trust policy would reject, or that would not let the write happen."""
+
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE, IOSXEConfig
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.connection import (
+    ClusterTarget,
+    connect,
+    is_cluster_named,
+    run_async,
+    validate_name,
+    validate_namespace,
+)
+from gitops_ctl.cli.draft_commit import find_draft_refusal
+from gitops_ctl.cli.history import RevisionRange, open_checkout
+from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.prepare_change import DocumentLocation
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.git.checkout import find_repository
+from gitops_ctl.git.commit_builder import write_tree
+from gitops_ctl.kube.resources import IOSXE_CONFIG
+
+_SKIP_HINT: Final = "--no-check writes the consent anyway"
+
+
+def require_authorized(file: Path, content: bytes) -> None:
+    """Raise Refused if the trust policy would reject this content from the key that Git signs with here."""
+    if find_repository(file.parent) is None:
+        return
+    with open_checkout(file.parent) as checkout:
+        try:
+            revisions = RevisionRange("HEAD..HEAD")
+            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+        except NotFound:
+            return  # no commit has a policy at the usual path
+        path = file.resolve().relative_to(checkout.path.resolve()).as_posix()
+        tree = write_tree(checkout.store, checkout.store.links(request.tip).tree, {path: content})
+        refusal = find_draft_refusal(checkout, request, tree=tree, message="Give consent")
+    if refusal is not None and not refusal.is_pending:
+        raise Refused(
+            f"a commit of this consent would be rejected: {refusal.message}",
+            code=refusal.code,
+            subject=str(file),
+            hint="; ".join(filter(None, (refusal.hint, _SKIP_HINT))),
+        )
+
+
+def require_effective(document: DocumentLocation, annotation: str, digest: str, target: ClusterTarget) -> None:
+    """Raise Refused if the IOSXEConfig would not be written with this consent. Says so if it cannot be read."""
+    problem = _check_policy(get_str(document.obj, "spec", "driftPolicy", default="revert"))
+    if not problem and (live := _fetch_config(document, target)) is not None:
+        problem = _find_problem(live, annotation, digest)
+    if problem:
+        message = f"this consent would have no effect: {problem}"
+        raise Refused(message, code=ErrorCode.USAGE, subject=str(document.file), hint=_SKIP_HINT)
+
+
+def _fetch_config(document: DocumentLocation, target: ClusterTarget) -> IOSXEConfig | None:
+    async def fetch(path: str) -> JsonObject:
+        async with connect(target) as client:
+            return await client.get(path)
+
+    namespace, cause = document.id.namespace or target.namespace, "pass --kubeconfig or --context, and --namespace"
+    if namespace and is_cluster_named(target):
+        try:
+            path = IOSXE_CONFIG.path(validate_namespace(namespace), validate_name(document.id.name))
+            return parse(IOSXEConfig, run_async(fetch(path)))
+        except GitopsError as error:
+            cause = error.message
+    echo(f"note: the digest was not checked against the cluster: {cause}", err=True)
+    return None
+
+
+def _check_policy(policy: str) -> str:
+    if policy == "revert":
+        return ""
+    return f"driftPolicy is {policy}; commit driftPolicy: revert first, which gives the plan a new digest"
+
+
+def _find_problem(config: IOSXEConfig, annotation: str, digest: str) -> str:
+    plan, grant = config.status.plan, config.status.grant
+    plan = plan if plan is not None and plan.generation == config.metadata.generation else None
+    blockers = (f"{item.reason}: {item.message}" for item in (plan and plan.blockers) or ())
+    if problem := _check_policy(config.spec.drift_policy) or next(blockers, ""):
+        return problem
+    if annotation not in CONSENT_ANNOTATION_BY_TYPE.values():
+        subject, current = "halt", grant.halt.digest if grant and grant.halt else ""
+    else:
+        is_needed = plan and any(CONSENT_ANNOTATION_BY_TYPE[item] == annotation for item in plan.consents_needed)
+        subject, current = "plan", plan.digest if plan and is_needed else ""
+    if not current:
+        return f"{config.metadata.name} has no {subject} that needs it"
+    return "" if current == digest else f"the {subject} is now {current}; review it, and consent to that digest"
