@@ -10,6 +10,7 @@ from functools import lru_cache
 from typing import Any, Final
 
 from gitops_ctl.documents.parsing.scalars import is_string_scalar
+from gitops_ctl.nac.secrets import find_secret_key
 
 _PLAIN: Final = re.compile(
     r"(?:[A-Za-z/(]|\.\./|[0-9]+\.[0-9]+\.[0-9])(?:[\w./()@+=-]|[ :](?=[\w./()@+=-]))*", re.ASCII
@@ -18,7 +19,7 @@ _ESCAPES: Final = {'"': '\\"', "\\": "\\\\", "\n": "\\n", "\t": "\\t"}
 
 
 def format_yaml(mapping: Mapping[str, Any]) -> str:
-    """Format a mapping, with its keys in their order."""
+    """Format a mapping, with its keys in their order. The marker of a secret becomes an `!env` tag."""
     lines: list[str] = []
     _add_mapping(mapping, "", "", lines)
     return "".join(lines) or "{}\n"
@@ -49,6 +50,8 @@ def _add_collection(value: dict[str, Any] | list[Any], lead: str, indent: str, l
 
 def _format_scalar(value: Any, indent: str) -> str:
     if isinstance(value, str):
+        if key := find_secret_key(value):
+            return f"!env {key}"
         return ("\n" in value and _format_block(value, indent)) or _format_string(value)
     if value is None or isinstance(value, bool):
         return "null" if value is None else str(value).lower()

@@ -1,0 +1,1 @@
+"""Lays imported configurations out as data files: global, groups and devices."""
