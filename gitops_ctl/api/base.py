@@ -7,6 +7,7 @@ logic works on plain values.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 from types import FunctionType
 from typing import ClassVar, Self, TypeVar
 
@@ -19,6 +20,7 @@ from gitops_ctl.api.docstrings import get_field_docstrings
 from gitops_ctl.api.patterns import MESSAGES
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
 
@@ -181,7 +183,7 @@ def list_validation_errors(error: ValidationError) -> list[tuple[tuple[int | str
 
     A "too short" error is dropped if the list is short only because its items are invalid.
     """
-    errors = error.errors(include_url=False, include_input=False)
+    errors = error.errors(include_url=False)
     parents = {item["loc"][:end] for item in errors for end in range(len(item["loc"]))}
     return [
         (item["loc"], _format_message(item))
@@ -191,17 +193,32 @@ def list_validation_errors(error: ValidationError) -> list[tuple[tuple[int | str
 
 
 def _format_errors(error: ValidationError) -> str:
-    problems = list_validation_errors(error)
-    lines = [f"{_format_path(location)}: {message}" for location, message in problems[:MAX_LISTED_ERRORS]]
-    more = len(problems) - len(lines)
-    return "; ".join(lines) + (f"; and {more} more" if more > 0 else "")
+    problems = [(_format_path(location), message) for location, message in list_validation_errors(error)]
+    return format_causes(problems, limit=MAX_LISTED_ERRORS)
 
 
 def _format_message(problem: ErrorDetails) -> str:
+    if problem["type"] == "string_type":
+        return _describe_non_text(problem["input"], problem["loc"])
     if problem["type"] != "string_pattern_mismatch":
         return problem["msg"]
     pattern = str(problem.get("ctx", {}).get("pattern", ""))
     return MESSAGES.get(pattern, f"must match {pattern}")
+
+
+def _describe_non_text(value: object, location: tuple[int | str, ...]) -> str:
+    """Say what stands in the place of a text. The value itself may be a secret."""
+    if isinstance(value, (bool, int, float)):
+        return "must be text; put it in quotes"
+    if not isinstance(value, Mapping):
+        return "must be text, but is empty" if value is None else "must be text, but is a list"
+    lists = [name for name, step in pairwise(location) if isinstance(step, int)]
+    if len(lists) > 1 and isinstance(location[-1], int):
+        return (
+            f"must be text, but is a mapping that its indentation puts into `{lists[-1]}`; "
+            f"if it belongs to `{lists[-2]}`, align its dash with those of the other entries"
+        )
+    return "must be text, but is a mapping"
 
 
 def _format_path(location: tuple[int | str, ...]) -> str:

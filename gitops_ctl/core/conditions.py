@@ -82,3 +82,17 @@ def format_list(items: Sequence[str], *, limit: int = LIST_LIMIT) -> str:
     """Join the first `limit` items with commas, followed by "and N more"."""
     shown = ", ".join(items[:limit])
     return f"{shown} and {len(items) - limit} more" if len(items) > limit else shown
+
+
+def group_by_cause(items: Iterable[tuple[str, str]]) -> list[str]:
+    """Return `SUBJECTS: CAUSE` once for each distinct cause of the `(subject, cause)` pairs, in their order."""
+    subjects: dict[str, list[str]] = {}
+    for subject, cause in items:
+        subjects.setdefault(cause, []).append(subject)
+    return [f"{format_list(names)}: {cause}" for cause, names in subjects.items()]
+
+
+def format_causes(items: Sequence[tuple[str, str]], *, limit: int = LIST_LIMIT) -> str:
+    """Describe the first `limit` `(subject, cause)` pairs without repeating a cause, followed by "and N more"."""
+    shown = "; ".join(group_by_cause(items[:limit]))
+    return f"{shown}; and {len(items) - limit} more" if len(items) > limit else shown

@@ -26,7 +26,7 @@ def list_steps(cluster: ClusterMigration, options: MigrateOptions) -> list[str]:
         ),
         (
             f"Create the Syncs: `gitops-ctl bootstrap URL {bootstrap}`, then "
-            f"`gitops-ctl rights {options.source} {home} | kubectl apply -f -`."
+            f"`gitops-ctl rights {options.source} {home} | kubectl apply --server-side --force-conflicts -f -`."
         ),
         (
             f"Review `gitops-ctl diff NAME {home}` for every Sync. Then grant what `gitops-ctl rights NAME {home}` "

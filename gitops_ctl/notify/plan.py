@@ -6,7 +6,7 @@ from datetime import datetime, timedelta
 from typing import Final
 
 from gitops_ctl.api.summary import ObjectSummary
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.notify.model import Problem, Topic
 
@@ -49,7 +49,7 @@ def _check_sync(sync: ObjectSummary) -> Iterator[Problem]:
             # The message names the objects, and for a prune their digest.
             yield Problem(topic, condition.reason, condition.message, condition.message)
     if sync.consent_holds:
-        message = format_list([f"{name}: {text}" for name, text in sync.consent_holds])
+        message = format_causes(sync.consent_holds)
         yield Problem(Topic.APPROVAL_WAITING, "ConsentMissing", message, " ".join(dict(sync.consent_holds)))
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_causes, format_list
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject
@@ -142,8 +142,8 @@ def _emit_objects_kept(deps: SyncDependencies, obj: JsonObject, kept: Mapping[Ob
     """Emit Events for the kept objects. The status is deleted with the Sync, so they are the only record."""
     if doubted := [item for item, reason in kept.items() if reason == IN_DOUBT]:
         _emit_objects_left(deps, obj, doubted, reason="a document that cannot be read or applied may declare them")
-    if others := [f"{item}: {reason}" for item, reason in sorted(kept.items()) if reason != IN_DOUBT]:
-        deps.emit(obj, "Normal", "ObjectsKept", f"kept intentionally: {format_list(others)}")
+    if others := [(str(item), reason) for item, reason in sorted(kept.items()) if reason != IN_DOUBT]:
+        deps.emit(obj, "Normal", "ObjectsKept", f"kept intentionally: {format_causes(others)}")
 
 
 def _is_permanently_blocked(prune_result: PruneResult) -> bool:

@@ -16,6 +16,7 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objects, get_str
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.sync.causes import describe_causes
 from gitops_ctl.sync.model import HeldObject, Recreation
 
 SUCCEEDED: Final = "Succeeded"
@@ -23,8 +24,6 @@ PROGRESSING: Final = "Progressing"
 WITH_RETRY: Final = "ProgressingWithRetry"
 MAX_MESSAGE: Final = 1000
 MAX_PATH: Final = 4096
-MAX_ITEM: Final = 300
-"""Maximum characters for one item of a list in a message."""
 
 _NEEDS_INTERVENTION: Final = frozenset({ErrorCode.SOURCE_NOT_TRUSTED, ErrorCode.PRUNE_BLOCKED, ErrorCode.RULE})
 
@@ -290,16 +289,12 @@ def _format_held(held: Sequence[HeldObject]) -> str:
     shown = []
     for item in sorted(held, key=lambda entry: entry.id):
         location = f" ({item.file}:{item.line})" if item.file else ""
-        shown.append(
-            f"{item.id}{location}: {item.effective_reason}: {truncate(redact_text(item.message), limit=MAX_ITEM)}"
-        )
-    return format_list(shown)
+        shown.append((f"{item.id}{location}", f"{item.effective_reason}: {item.message}"))
+    return describe_causes(shown)
 
 
 def _format_reasons(reasons: Mapping[ObjectId, str]) -> str:
-    return format_list(
-        [f"{item}: {truncate(redact_text(text), limit=MAX_ITEM)}" for item, text in sorted(reasons.items())]
-    )
+    return describe_causes([(str(item), text) for item, text in sorted(reasons.items())])
 
 
 def _build_conditions(outcome: SyncOutcome, ready: Condition) -> list[Condition]:

@@ -26,11 +26,15 @@ class Administrator:
         return await run_cli("rights", *arguments, "-n", self._world.namespace, kubeconfig=self._plane.kubeconfig)
 
     async def grant(self, *options):
-        """`rights site | kubectl apply -f -`."""
+        """`rights site | kubectl apply --server-side --force-conflicts -f -`."""
         done = await self.rights("site", *options)
         assert done.code == 0, done.err
-        argv = (self._plane.kubectl, f"--kubeconfig={self._plane.kubeconfig}", "apply", "-f", "-")
-        await asyncio.to_thread(subprocess.run, argv, input=done.out, text=True, check=True)
+        apply = ("apply", "--server-side", "--force-conflicts", "-f", "-")
+        argv = (self._plane.kubectl, f"--kubeconfig={self._plane.kubeconfig}", *apply)
+        applied = await asyncio.to_thread(
+            subprocess.run, argv, input=done.out, text=True, capture_output=True, check=False
+        )
+        assert (applied.returncode, applied.stderr) == (0, "")
         return done
 
     def may(self, verb, resource, *, user="", **attributes):

@@ -64,10 +64,10 @@ def rights(  # noqa: PLR0913 - one parameter per option
 ) -> None:
     """Print minimal RBAC objects for the ServiceAccount of SYNC.
 
-    Pipe the output to `kubectl apply -f -`. It covers what all Syncs of that account have applied or hold: a Role in
-    each namespace for the kinds used there, and cluster-scoped objects by name. The manager gets list and watch on
-    custom kinds, so that it detects drift immediately. Run the command again when Git gets a new kind, namespace or
-    cluster-scoped object; the output also revokes unused permissions.
+    Pipe the output to `kubectl apply --server-side --force-conflicts -f -`. It covers what all Syncs of that account
+    have applied or hold: a Role in each namespace for the kinds used there, and cluster-scoped objects by name. The
+    manager gets list and watch on custom kinds, so that it detects drift immediately. Run the command again when Git
+    gets a new kind, namespace or cluster-scoped object; the output also revokes unused permissions.
 
     Kubernetes lets an account write or bind a role only if it holds every permission of that role, or the verbs
     escalate and bind. These verbs are printed only with --escalate; applying the output without that flag revokes them.

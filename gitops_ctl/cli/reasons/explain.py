@@ -27,7 +27,7 @@ def explain_word(what: str, *, form: OutputFormat) -> None:
         Refused: USAGE, the word is unknown. The hint has the closest names.
     """
     codes = [code for code in ErrorCode if what.upper() == code.label or what == code.slug]
-    if codes:
+    if codes and what != codes[0].reason.lower():
         write_result(_build_code_result(codes[0]), form=form)
         return
     if what.upper().startswith("GC") and what[2:].isdigit():
@@ -37,7 +37,8 @@ def explain_word(what: str, *, form: OutputFormat) -> None:
     if (name := names.get(_normalize(what))) is None:
         hint = _suggest(_normalize(what), names)
         raise Refused(f"{what!r} is not a reason, a phase or an error code", code=ErrorCode.USAGE, hint=hint)
-    _write_reason(name, [code for code in ErrorCode if code.reason == name], catalog.get(name, ()), form=form)
+    codes = codes or [code for code in ErrorCode if code.reason == name]
+    _write_reason(name, codes, catalog.get(name, ()), form=form)
 
 
 def _normalize(word: str) -> str:

@@ -55,7 +55,9 @@ def write_next_steps(tenant: Tenant, resources: Resources, *, is_granted: bool, 
 
 
 def _describe_permissions(tenant: Tenant, resources: Resources, *, is_granted: bool) -> Iterator[str]:
-    command = f"gitops-ctl rights {tenant.sync} -n {tenant.namespace} | kubectl apply -f -"
+    command = (
+        f"gitops-ctl rights {tenant.sync} -n {tenant.namespace} | kubectl apply --server-side --force-conflicts -f -"
+    )
     if is_granted:
         yield "For each new kind, namespace or cluster-scoped object in Git, extend the permissions with"
         yield f"   `{command}`."

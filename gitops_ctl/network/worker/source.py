@@ -10,7 +10,7 @@ from gitops_ctl.api.cisco.network_controller import ConfigMapKeyRef
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.core.canonical import canonical_json, digest
-from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
 from gitops_ctl.documents.pointer import parse_pointer
@@ -86,8 +86,8 @@ def _parse_valid_intent(
         message = "the adapter cannot parse the document; run gitops-ctl check to see where"
         raise ConfigRefused(ConfigReason.SCHEMA_INVALID, message) from None
     if intent.problems:
-        problems = [f"/{stripe}{problem.pointer}: {problem.message}" for problem in intent.problems]
-        raise ConfigRefused(ConfigReason.SCHEMA_INVALID, format_list(problems, limit=5))
+        problems = [(f"/{stripe}{problem.pointer}", problem.message) for problem in intent.problems]
+        raise ConfigRefused(ConfigReason.SCHEMA_INVALID, format_causes(problems, limit=5))
     return intent
 
 

@@ -19,7 +19,7 @@ from gitops_ctl.api.cisco.network_controller_config_status import (
     SectionState,
 )
 from gitops_ctl.core.canonical import digest
-from gitops_ctl.core.conditions import Condition, Status, format_list, merge_conditions, truncate
+from gitops_ctl.core.conditions import Condition, Status, format_causes, format_list, merge_conditions, truncate
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.network.worker.plan.journal import Attempt, encode_journal
@@ -167,8 +167,8 @@ def _build_ownership_condition(result: ConfigResult) -> Condition:
     condition = ConfigCondition.OWNERSHIP_ACQUIRED
     if result.error and result.error.reason == ConfigReason.LEASE_LOST:
         return Condition(condition, "False", ConfigReason.LEASE_LOST, result.error.message)
-    if unleased := [f"section {name}: {cause}" for name, cause in result.progress.unleased.items()]:
-        return Condition(condition, "False", ConfigReason.LEASE_HELD_ELSEWHERE, format_list(unleased))
+    if unleased := [(f"section {name}", cause) for name, cause in result.progress.unleased.items()]:
+        return Condition(condition, "False", ConfigReason.LEASE_HELD_ELSEWHERE, format_causes(unleased))
     if owned := [f"section {name} belongs to the older config {owner}" for name, owner in result.owners.items()]:
         return Condition(condition, "False", ConfigReason.SECTION_OWNED_ELSEWHERE, format_list(owned))
     is_held = result.progress.is_sending

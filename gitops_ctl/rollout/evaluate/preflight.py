@@ -31,7 +31,8 @@ def check_preflight(device: Device | None, rollout: FrozenRollout, name: str) ->
     if preflight.result in {"Passed", "Warned"}:
         return None
     failed = [check for check in preflight.checks if check.status in {"Fail", "Unknown"}]
-    summary = format_list([f"{item.name} ({item.message})" for item in failed]) or "no check"
+    by_message = {item.message: [other.name for other in failed if other.message == item.message] for item in failed}
+    summary = format_list([f"{', '.join(checks)} ({message})" for message, checks in by_message.items()]) or "no check"
     reason = _get_reason(failed[0].name, failed[0].message) if failed else ""
     return Blocker(BlockReason.PREFLIGHT, f"the preflight of {name} failed: {summary}", check=reason)
 

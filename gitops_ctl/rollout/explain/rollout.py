@@ -4,7 +4,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.core.conditions import format_list, get_condition
+from gitops_ctl.core.conditions import format_list, get_condition, group_by_cause
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.fleet.upgrade import find_unused
@@ -127,7 +127,8 @@ def _explain_failure(inputs: ExplainInputs, targets: tuple[TargetExplanation, ..
     message = get_str(inputs.rollout, "status", "message")
     failed = [target for target in targets if target.phase == "Failed" and target.unmet is not None]
     reason = failed[0].unmet.reason if failed and failed[0].unmet is not None else "Failed"
-    detail = "".join(f"; {item.device}: {item.unmet.message}" for item in failed if item.unmet is not None)
+    causes = group_by_cause((item.device, item.unmet.message) for item in failed if item.unmet is not None)
+    detail = "".join(f"; {cause}" for cause in causes)
     uid = get_str(inputs.rollout, "metadata", "uid")
     touched = {
         upgrade.device_name

@@ -14,6 +14,7 @@ from gitops_ctl.api.gitops.trust_policy import PolicyRule as RuleModel
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.timestamps import from_rfc3339
@@ -89,14 +90,13 @@ def _load_document(data: bytes, *, path: str) -> Document:
 
 def _invalid_error(document: Document, diagnostics: Iterable[_PolicyDiagnostic]) -> Refused:
     all_diagnostics = list(diagnostics)
-    shown = []
-    for diagnostic in all_diagnostics[:_MAX_SHOWN]:
+    problems = []
+    for diagnostic in all_diagnostics:
         line, column = document.where(diagnostic.pointer)
-        shown.append(f"{document.file}:{line}:{column} {diagnostic.pointer or '/'}: {diagnostic.message}")
-    more = len(all_diagnostics) - len(shown)
+        problems.append((f"{document.file}:{line}:{column} {diagnostic.pointer or '/'}", diagnostic.message))
     line, column = document.where(all_diagnostics[0].pointer)
     return Refused(
-        "; ".join(shown) + (f"; and {more} more" if more > 0 else ""),
+        format_causes(problems, limit=_MAX_SHOWN),
         code=ErrorCode.POLICY_INVALID,
         subject=f"{document.file}:{line}:{column}",
     )

@@ -41,6 +41,7 @@ def test_a_word_of_several_kinds_has_each_meaning_and_the_configuration_first(ca
 def test_the_reason_of_a_code_keeps_its_keys_and_gains_its_other_meanings(capsys):
     assert list(explain_as_json("Unsigned", capsys)) == ["apiVersion", "kind", "code", "slug", "reason", "fix"]
     result = explain_as_json("Conflict", capsys)
+    assert explain_as_json("conflict", capsys) == result
     assert result.pop("meanings")[0]["where"].startswith("IOSXEConfig")
     assert result == explain_as_json(result["code"], capsys)
 
