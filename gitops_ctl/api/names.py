@@ -33,7 +33,7 @@ OWN_GROUPS: Final = frozenset({GROUP, ICHOR_GROUP, WORKER_GROUP, CISCO_GROUP, OP
 ANNOTATION_ALLOW_MASS_REMOVAL: Final = f"{CONFIG_GROUP}/allow-mass-removal"
 """On an IOSXEConfig: consent to remove many entries from the device; the value is the digest of the plan."""
 ANNOTATION_ALLOW_MANAGEMENT_CHANGE: Final = f"{CONFIG_GROUP}/allow-management-change"
-"""On an IOSXEConfig: consent to change the management path without a confirmed commit.
+"""On an IOSXEConfig: consent to change a login, or the management path without a confirmed commit.
 
 The value is the digest of the plan.
 """
