@@ -13,8 +13,10 @@
      │    └── Refused         the server or a rule rejects the content
      └── InternalError        a bug: logged with traceback, counted, requeued slowly
 
-This module imports only the code registry.
+Of this package, it imports only the code registry.
 """
+
+import os
 
 from gitops_ctl.core.codes import ErrorCode
 
@@ -130,3 +132,9 @@ def caused_by(error: BaseException, kind: type[BaseException]) -> bool:
             return True
         current = current.__cause__ or current.__context__
     return False
+
+
+def describe_os_error(error: OSError) -> str:
+    """Return the system's words for a failed connection. asyncio puts the address there, as a Python tuple."""
+    is_system_error = error.errno is not None and error.errno > 0
+    return os.strerror(error.errno or 0) if is_system_error else error.strerror or "no address can be reached"

@@ -21,6 +21,7 @@ import pygit2
 from pygit2.enums import ObjectType, RepositoryInitFlag
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import InternalError, Refused
 from gitops_ctl.git.store import EMPTY_TREE, ObjectStore
 from gitops_ctl.git.tree import diff_trees, find_entry
@@ -138,7 +139,7 @@ def write_tree(store: ObjectStore, base_tree: str, changes: Mapping[str, bytes |
     tree = _apply_changes(store, base_tree, {tuple(path.split("/")): data for path, data in changes.items()}, "")
     changed = {change.path for change in diff_trees(store, base_tree, tree)}
     if not changed <= set(changes):
-        raise InternalError(f"the tree differs from its base at {sorted(changed - set(changes))[:5]}")
+        raise InternalError(f"the tree differs from its base at {format_list(sorted(changed - set(changes)))}")
     return tree
 
 

@@ -15,7 +15,7 @@ from aiohttp.abc import AbstractResolver, ResolveResult
 from yarl import URL
 
 from gitops_ctl import __version__
-from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.errors import GitopsError, describe_os_error
 from gitops_ctl.device.images.download import (
     CONNECT_S,
     IDLE_TIMEOUT_S,
@@ -144,8 +144,8 @@ def _describe_tls_error(error: aiohttp.ClientConnectorCertificateError | aiohttp
 
 
 def _describe_error(error: BaseException) -> str:
-    if isinstance(error, aiohttp.ClientConnectorError) and error.os_error.strerror:
-        return error.os_error.strerror
+    if isinstance(error, aiohttp.ClientConnectorError):
+        return describe_os_error(error.os_error)
     if isinstance(error, asyncio.TimeoutError):
         return f"no data for {IDLE_TIMEOUT_S:g} s, or no connection within {CONNECT_S:g} s"
     return f"the response ended early ({type(error).__name__})"

@@ -11,6 +11,7 @@ import pygit2
 from pygit2.remotes import PushUpdate
 
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import InternalError
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.git.remote.discovery import check_push_redirect
@@ -109,7 +110,9 @@ def _require_announced_change(request: PushRequest) -> None:
             raise InternalError(f"{request.commit} does not have {request.base} as its only parent")
         changed = {change.path for change in diff_trees(store, store.links(request.base).tree, commit.tree)}
         if not changed or not changed <= set(request.files):
-            raise InternalError(f"{request.commit} changes {sorted(changed - set(request.files))[:5] or 'nothing'}")
+            raise InternalError(
+                f"{request.commit} changes {format_list(sorted(changed - set(request.files))) or 'nothing'}"
+            )
 
 
 def _handle_failure(request: PushRequest, error: Exception, callbacks: _PushCallbacks) -> JsonObject:

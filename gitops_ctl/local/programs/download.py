@@ -15,7 +15,7 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import TerminalError, Unavailable
+from gitops_ctl.core.errors import TerminalError, Unavailable, describe_os_error
 
 # OpenSSL itself reads SSL_CERT_FILE and SSL_CERT_DIR.
 _CA_VARIABLES: Final = ("CONDA_SSL_VERIFY", "REQUESTS_CA_BUNDLE", "CURL_CA_BUNDLE")
@@ -71,8 +71,10 @@ async def _fetch_with_retries(file: PinnedFile, target: Path, report: Callable[[
             return
         except aiohttp.ClientResponseError as error:
             cause = f"HTTP status {error.status}"
-        except aiohttp.ClientConnectorError as error:
+        except aiohttp.ClientSSLError as error:
             cause = str(error)
+        except aiohttp.ClientConnectorError as error:
+            cause = f"cannot connect to {error.host}:{error.port}: {describe_os_error(error.os_error)}"
         except (aiohttp.ClientError, TimeoutError) as error:
             # Their messages may contain the URL.
             cause = type(error).__name__

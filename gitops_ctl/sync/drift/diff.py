@@ -4,6 +4,7 @@ Both sides come from the server, so normalized values and defaults never appear 
 and of fields with secret-like names are never shown.
 """
 
+import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from difflib import unified_diff
@@ -192,4 +193,6 @@ def _format_difference(item: Difference) -> list[str]:
 
 
 def _format_value(value: JsonValue) -> str:
-    return "(nothing)" if value is None else NULL if value is NULL else repr(value)
+    if value is None or value is NULL:
+        return "(nothing)" if value is None else NULL
+    return repr(value) if isinstance(value, str) else json.dumps(value, ensure_ascii=False, default=dict)

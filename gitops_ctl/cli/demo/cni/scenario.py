@@ -233,7 +233,7 @@ class MigrationScenario:
         order = [roles[name] for name in self._done]
         if sorted(self._done) != sorted(roles) or order != sorted(order):
             raise TerminalError(
-                f"the machines finished in an unexpected order: {self._done}", code=ErrorCode.LOCAL_SYSTEM
+                f"the machines finished in an unexpected order: {', '.join(self._done)}", code=ErrorCode.LOCAL_SYSTEM
             )
 
     async def _wait_for_pull_request_link(self, target: str) -> None:

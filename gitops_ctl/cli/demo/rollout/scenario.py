@@ -103,7 +103,7 @@ class RolloutScenario:
             await self._wait_for_upgrades(count)
         await demo.wait_until("the rollout has succeeded", self._has_succeeded)
         versions = set(demo.switches.read_versions().values())
-        require(versions == {FIRST.image.version}, f"the switches run {versions}")
+        require(versions == {FIRST.image.version}, f"the switches run {', '.join(sorted(versions))}")
         demo.kubectl("get", "xerollout,xeupgrade", "-n", NAMESPACE)
 
     async def deploy_workload(self) -> None:
@@ -139,7 +139,8 @@ class RolloutScenario:
         self._explain()
         self._require_touched(*_CANARIES, FAILING)
         expected = {name: (SECOND if name in _CANARIES else FIRST).image.version for name in demo.switches.ports}
-        require(demo.switches.read_versions() == expected, f"the switches run {demo.switches.read_versions()}")
+        running = demo.switches.read_versions()
+        require(running == expected, ", ".join(f"{name} runs {version}" for name, version in running.items()))
 
     async def upgrade_one_switch(self) -> None:
         demo = self._demo

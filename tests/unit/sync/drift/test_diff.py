@@ -129,3 +129,8 @@ def test_the_order_of_a_set_is_no_difference() -> None:
     entries = [{"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": fields}]
     live, desired = ({"metadata": {"finalizers": list(names), "managedFields": entries}} for names in ("ba", "ab"))
     assert diff_objects(live, desired) == ()
+
+
+def test_a_mapping_or_list_is_shown_as_json() -> None:
+    (line,) = format_differences([Difference("/spec", None, {"ports": ("a", True)})])
+    assert json.loads(line.partition(" -> ")[2]) == {"ports": ["a", True]}
