@@ -13,6 +13,7 @@ from gitops_ctl.device.images.sources import ImageSources
 from gitops_ctl.device.images.spool import ImageSpool
 from gitops_ctl.device.images.url_policy import AddressRules
 from gitops_ctl.device.journal.store import ClaimJournal
+from gitops_ctl.device.lab_clients import LabGnoiClient, LabNetconfClient
 from gitops_ctl.device.netconf.client import NetconfClient
 from gitops_ctl.device.worker.device_context import (
     DeviceWorkerDependencies,
@@ -84,7 +85,7 @@ def build_plane_worker(
 ) -> NetworkWorker | NodeWorker:
     """Build the worker of the selected plane."""
     if journal is None:
-        return NodeWorker(context, netconf=NetconfClient())
+        return NodeWorker(context, netconf=_build_netconf_client(settings))
     deps = NetworkWorkerDependencies(
         client=context.client,
         namespace=context.namespace,
@@ -94,8 +95,8 @@ def build_plane_worker(
         intervals=context.intervals,
         count_result=context.count_result,
         lease_namespace=context.lease_namespace,
-        netconf=NetconfClient(),
-        gnoi=GnoiClient(context.clock),
+        netconf=_build_netconf_client(settings),
+        gnoi=(LabGnoiClient if settings.lab_switches else GnoiClient)(context.clock),
         journal=journal,
         spool=ImageSpool(settings.spool_dir, limit_bytes=settings.spool_limit),
         sources=ImageSources(AddressRules.from_cidrs(settings.image_source_allow)),
@@ -106,6 +107,10 @@ def build_plane_worker(
         allowed_networks=settings.image_source_allow,
     )
     return NetworkWorker(deps, executor=None if settings.read_only else UpgradeExecutor(deps))
+
+
+def _build_netconf_client(settings: DeviceWorkerSettings) -> NetconfClient:
+    return LabNetconfClient(settings.lab_switches) if settings.lab_switches else NetconfClient()
 
 
 class NetworkPlane:
@@ -148,7 +153,7 @@ def add_config_controller(
     """Return what the process runs: on the network plane, the worker plus the IOSXEConfig controller."""
     if isinstance(worker, NodeWorker):
         return worker
-    return NetworkPlane(worker, metrics, netconf=NetconfClient(), volume=settings.journal_dir)
+    return NetworkPlane(worker, metrics, netconf=_build_netconf_client(settings), volume=settings.journal_dir)
 
 
 def new_uuid() -> str:

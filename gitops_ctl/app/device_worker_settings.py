@@ -32,5 +32,6 @@ class DeviceWorkerSettings:
     heartbeat_interval: float = 60.0
     node_lease_interval: float = 10.0
     start_spread: float = 10.0
+    lab_switches: Path | None = None
     health_address: str = "127.0.0.1:0"
     metrics_address: str = ""

@@ -48,6 +48,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "Explain an object, an error code, a scheduling decision or a rollout.",
     ),
     "init": ("gitops_ctl.cli.setup.init:init", "Create a repository with a trust policy and a signed first commit."),
+    "lab": ("gitops_ctl.cli.lab.command:lab", "Start simulated switches, to try or rehearse without hardware."),
     "manager": ("gitops_ctl.cli.run.manager:manager", "Run the controllers."),
     "migrate": (
         "gitops_ctl.cli.migrate.command:migrate",

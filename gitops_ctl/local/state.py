@@ -9,6 +9,7 @@ certs/              CAs, keys and certificates
 etcd/               cluster data; kept by `down`, removed by `down --purge`
 gitea/              the optional forge with its accounts and repositories; kept like etcd/
 devices/            journal and token of each namespace's network worker; kept like etcd/
+                    with lab-switches.json in it, workers connect only to the simulated switches of a rehearsal
 controllers/        volumes and token of each running controller worker; removed when it stops
 cache/              the manager's clones
 logs/               one file per process, and the optional audit.log
@@ -95,6 +96,7 @@ class SystemDirectory:
         self.old_etcd_marker = self.etcd / "written-by-3.4"
         self.forge = path / "gitea"
         self.devices = path / "devices"
+        self.lab_switches = self.devices / "lab-switches.json"
         self.controllers = path / "controllers"
         self.logs = path / "logs"
         self.admin_kubeconfig = path / "admin.kubeconfig"

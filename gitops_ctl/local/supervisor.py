@@ -239,9 +239,9 @@ async def start_supervisor(job: SupervisorJob, *, clock: Clock) -> SystemState:
     directory.logs.mkdir(exist_ok=True)
     log = directory.logs / "supervisor.log"
     earlier = log.stat().st_size if log.exists() else 0
-    pid = _spawn_detached(job, log)
+    pid = spawn_detached("gitops_ctl.local.supervisor", job.to_json(), log=log)
     try:
-        while _is_running(pid):
+        while is_running(pid):
             state = directory.state()
             if state is not None and state.supervisor == pid:
                 return state
@@ -287,13 +287,14 @@ async def stop_process(pid: int, *, subject: str, timeout_s: float = 60.0) -> No
         ) from None
 
 
-def _is_running(pid: int) -> bool:
+def is_running(pid: int) -> bool:
+    """Return False, once, after a child process has exited."""
     return os.waitpid(pid, os.WNOHANG) == (0, 0)
 
 
-def _spawn_detached(job: SupervisorJob, log: Path) -> int:
-    """Start the supervisor and return its id. There is no process object, because it outlives the caller."""
-    argv = (sys.executable, "-P", "-m", "gitops_ctl.local.supervisor", job.to_json())
+def spawn_detached(module: str, argument: str, *, log: Path) -> int:
+    """Run a module in the background and return its id. There is no process object, because it outlives the caller."""
+    argv = (sys.executable, "-P", "-m", module, argument)
     files = (
         (os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0),
         (os.POSIX_SPAWN_OPEN, 1, str(log), os.O_WRONLY | os.O_CREAT | os.O_APPEND, 0o600),

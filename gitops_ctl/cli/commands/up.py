@@ -18,6 +18,7 @@ from gitops_ctl.fleet.name_formats import is_dns_label
 from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.local.demos import stop_demos
 from gitops_ctl.local.git.gitea import GiteaDirectory
+from gitops_ctl.local.lab.control import stop_labs
 from gitops_ctl.local.programs.binaries import list_assets_warnings
 from gitops_ctl.local.progress import open_progress
 from gitops_ctl.local.state import SystemDirectory, SystemState, default_directory
@@ -174,14 +175,17 @@ def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:
 def down(purge: bool, directory: Path) -> None:
     """Stop the local system. Its data is kept for the next `up` unless you pass --purge.
 
-    Without --directory, it also stops and removes any demo that is still running.
+    Without --directory, it also stops the lab, and stops and removes any demo that is still running.
     """
     system = SystemDirectory(directory.absolute())
     demos = asyncio.run(stop_demos(system.path))
     for name in demos:
         echo(f"stopped and removed `gitops-ctl {name}`", err=True)
     was_up = asyncio.run(take_down(system, purge=purge))
-    if was_up or not demos:
+    labs = asyncio.run(stop_labs()) if system.path == default_directory() else []
+    for name in labs:
+        echo(f"stopped the {name} lab", err=True)
+    if was_up or not (demos or labs):
         echo("stopped" if was_up else "nothing was running", err=True)
     if uses_kind(system):
         echo("the kind cluster keeps running; --purge deletes it with its data", err=True)

@@ -115,6 +115,11 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
 @_seconds_option("--heartbeat-interval", 60.0, "between device heartbeats of the node plane.")
 @_seconds_option("--node-lease-interval", 10.0, "between renewals of a Node's Lease.")
 @_seconds_option("--start-spread", 10.0, "over which the first device reads are spread.", minimum=0.0)
+@click.option(
+    "--lab-switches",
+    type=click.Path(exists=True, dir_okay=False, path_type=Path),
+    help="Connect only to the simulated switches whose ports this file lists; set by `lab`.",
+)
 @click.option("--health-address", default="127.0.0.1:0", show_default=True)
 @click.option("--metrics-address", default="", help="Address for /metrics. Default: disabled.")
 @click.option("--log-level", type=click.Choice(["debug", "info", "warning", "error"]), default="info")

@@ -61,7 +61,9 @@ class NetworkWorkerRunner(WorkerRunner):
         await self.reconcile(await find_worker_pod(client, namespace=self._namespace, plane=_PLANE))
 
     async def _start_process(self, pod: WorkerPod, kubeconfig: Path) -> None:
-        host = WorkerHost(self._namespace, self._home, {}, {_PLANE: ("--start-spread=0",)})
+        lab = self._directory.lab_switches
+        options = ("--start-spread=0", *([f"--lab-switches={lab}"] if lab.exists() else []))
+        host = WorkerHost(self._namespace, self._home, {}, {_PLANE: options})
         spec = host.build_process(_PLANE, pod, kubeconfig=kubeconfig)
         spec = replace(spec, log=self._directory.logs / spec.log.name)
         self._process = self._build_process(pod, spec)

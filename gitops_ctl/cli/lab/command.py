@@ -1,0 +1,122 @@
+"""`gitops-ctl lab` and its subcommands."""
+
+import secrets
+import shlex
+
+import click
+
+from gitops_ctl.cli.connection import run_async
+from gitops_ctl.cli.default_group import DefaultGroup
+from gitops_ctl.cli.lab.show import print_configuration
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.device.lab_clients import LAB_ADDRESS, LAB_USERNAME
+from gitops_ctl.local.lab.control import start_switches, stop_lab
+from gitops_ctl.local.lab.example import EXAMPLE_PASSWORD, build_example_switches
+from gitops_ctl.local.lab.state import LAB_KINDS, LabDirectory, LabPlan
+
+
+class _LabGroup(DefaultGroup):
+    default = "start"
+
+
+@click.group(cls=_LabGroup)
+def lab() -> None:
+    """Start simulated switches on this machine, to try things without hardware. `lab` alone is `lab start`."""
+
+
+@lab.command()
+@click.option("--example", is_flag=True, help="Start the example switches, also inside a repository with devices.")
+@output_option
+def start(example: bool, output: OutputFormat) -> None:
+    """Start five configured example switches, to onboard."""
+    _start_example(output)
+
+
+def _start_example(output: OutputFormat) -> None:
+    directory = LabDirectory("example")
+    if not directory.find_server():
+        # With the host key and the ports of the last start, a repository that has onboarded the switches goes on.
+        earlier = directory.read_plan()
+        seed = earlier.host_key_seed if earlier else secrets.token_hex(32)
+        plan = LabPlan(build_example_switches(), EXAMPLE_PASSWORD, seed)
+        run_async(start_switches(directory, plan, clock=SystemClock()))
+    device_list, password_file = directory.path / "switches.csv", directory.path / "password"
+    rows = (f"{name},{LAB_ADDRESS},{port},{LAB_USERNAME}\n" for name, port in directory.read_ports().items())
+    device_list.write_text("".join(("name,host,port,username\n", *rows)))
+    password_file.write_text(f"{EXAMPLE_PASSWORD}\n")
+    files = {
+        "deviceList": str(device_list),
+        "passwordFile": str(password_file),
+        "knownHosts": str(directory.known_hosts),
+    }
+    _report(directory, files, output)
+    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        echo(
+            "",
+            f"Login: {LAB_USERNAME}, password {EXAMPLE_PASSWORD}",
+            "",
+            "next, in an empty directory:",
+            f"  gitops-ctl onboard --csv {shlex.quote(str(device_list))}",
+            "  gitops-ctl lab show access-1  # its running configuration",
+            "  gitops-ctl lab stop",
+        )
+
+
+def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> None:
+    plan, ports = directory.read_plan(), directory.read_ports()
+    assert plan is not None
+    switches: list[JsonObject] = [
+        {
+            "name": switch.name,
+            "host": LAB_ADDRESS,
+            "port": ports[switch.name],
+            "release": switch.release,
+            "serial": switch.serial,
+            "hasCandidate": switch.has_candidate,
+        }
+        for switch in plan.switches
+    ]
+    rows = tuple(
+        (
+            item.name,
+            f"{LAB_ADDRESS}:{ports[item.name]}",
+            item.release,
+            item.serial,
+            "yes" if item.has_candidate else "no",
+        )
+        for item in plan.switches
+    )
+    table = Table(("SWITCH", "NETCONF", "RELEASE", "SERIAL", "CANDIDATE DATASTORE"), rows)
+    data: JsonObject = {"lab": directory.kind, "switches": switches, **more}
+    write_result(CommandResult("Lab", data, table, tuple(ports)), form=output)
+
+
+@lab.command()
+@click.argument("name")
+@click.option(
+    "-o",
+    "--output",
+    type=click.Choice(["data", "xml"]),
+    default="data",
+    show_default=True,
+    help="Network as Code data, or all of the XML. Secrets are hidden.",
+)
+def show(name: str, output: str) -> None:
+    """Print the running configuration of the simulated switch NAME.
+
+    If both labs have a switch of that name, the rehearsal is meant inside its checkout, and the example elsewhere.
+    """
+    print_configuration(name, form=output)
+
+
+@lab.command()
+@click.argument("kind", type=click.Choice(LAB_KINDS), required=False)
+def stop(kind: str | None) -> None:
+    """Stop the example, the rehearsal, or by default both. The switches forget their configuration.
+
+    The checkout of a rehearsal is kept, with its commits.
+    """
+    stopped = [name for name in LAB_KINDS if kind in (None, name) and run_async(stop_lab(LabDirectory(name)))]
+    echo(f"stopped the {' and the '.join(stopped)}" if stopped else "no such lab was running", err=True)

@@ -1,0 +1,1 @@
+"""Simulated switches that run in the background, for `gitops-ctl lab`."""
