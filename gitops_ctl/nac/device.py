@@ -28,6 +28,7 @@ from gitops_ctl.nac.model import (
     SecretReference,
     build_problem,
 )
+from gitops_ctl.nac.scalars import INTERFACE_GROUP_PATH, ScalarReader
 from gitops_ctl.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
 from gitops_ctl.nac.templates import SourceText, TemplateRenderer, Variables, has_template
 from gitops_ctl.nac.terraform import ProjectInputs
@@ -62,17 +63,17 @@ class DeviceResolver:
         inputs: ProjectInputs,
         files: ProjectFiles,
         find_type: FindModelType,
-        problems: list[Diagnostic],
+        scalars: ScalarReader,
     ) -> None:
         self._inventory = inventory
         self._inputs = inputs
         self._files = files
         self._find_type = cache(find_type)
-        self._problems = problems
+        self._problems = problems = scalars.problems
         self._is_legacy = inputs.version.startswith("0.")
         self._is_provider = bool(inputs.version) and not self._is_legacy
         functions = build_functions(files, inputs.base) | (PROVIDER_FUNCTIONS if self._is_provider else {})
-        self._renderer = TemplateRenderer(functions, Budget(0), problems)
+        self._renderer = TemplateRenderer(functions, Budget(0), scalars)
         self._merger = Merger(Budget(0), problems)
         self._sources: dict[Node, SourceText] = {}
         self._labelled: dict[tuple[Node, str], Node] = {}
@@ -166,7 +167,7 @@ class DeviceResolver:
         @cache
         def render_group(group: Section) -> Node:
             configuration = self._label_configuration(group, f"interface group {group.name}")
-            return self._renderer.render_values(configuration, device.variables)
+            return self._renderer.render_values(configuration, device.variables, INTERFACE_GROUP_PATH)
 
         # The output of write_model_file has only devices. Its interfaces still name the groups that were applied.
         is_rendered = self._inventory.product.value.keys() == {"devices"} and "managed" in device.section.fields

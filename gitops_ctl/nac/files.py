@@ -3,6 +3,7 @@
 Paths are relative to the checkout and use `/`. The empty path is the checkout itself.
 """
 
+import json
 import os
 import posixpath
 from collections.abc import Callable, Iterable
@@ -129,25 +130,29 @@ def join_path(base: str, relative: str, origin: Origin) -> str:
 
 
 def list_files(files: ProjectFiles, directory: str, *, hidden: bool = True) -> list[str]:
-    """Return the files at any depth below a directory, sorted by path. `hidden` includes names that start with a dot."""
+    """Return the files at any depth below a directory, sorted by path. `hidden` enters directories like `.old`."""
     paths: list[str] = []
     pending = [directory]
     while pending:
         for path in files.list_directory(pending.pop()):
             name = posixpath.basename(path)
-            if name not in _NEVER_LISTED and (hidden or not name.startswith(".")):
-                (pending if files.is_directory(path) else paths).append(path)
+            if name in _NEVER_LISTED:
+                continue
+            if not files.is_directory(path):
+                paths.append(path)
+            elif hidden or not name.startswith("."):
+                pending.append(path)
     return sorted(paths)
 
 
 def read_text(files: ProjectFiles, path: str) -> str:
-    """Read a text file with LF line ends. It is UTF-8, or UTF-16 with a byte order mark as PowerShell writes it."""
+    """Read a text file with LF line ends. It is UTF-8, or UTF-16 as PowerShell writes it, or UTF-32."""
     data = files.read_file(path)
     if len(data) > MAX_FILE_BYTES:
         message = f"the file is larger than {MAX_FILE_BYTES // 2**20} MiB"
         raise NacError(message, Origin(path), code=ErrorCode.NAC_LIMIT, hint="split it into several files")
     try:
-        text = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig")
+        text = data.decode(json.detect_encoding(data))  # JSON and YAML detect it in the same way
     except UnicodeDecodeError as error:
         line = data.count(b"\n", 0, error.start) + 1
         raise NacError("the file is not UTF-8", Origin(path, line, 1), hint="save it as UTF-8") from None

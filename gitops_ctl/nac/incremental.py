@@ -186,7 +186,7 @@ def _describe(node: Node) -> object:
         return {key: _describe(child) for key, child in node.value.items()}
     if type(node.value) is list:
         return [_describe(item) for item in node.value]
-    return node.value, getattr(node, "spelling", "")
+    return node.value, node.spelling
 
 
 def _digest_values(values: object) -> str:

@@ -78,6 +78,8 @@ class Inventory:
 
 def read_name(node: Node) -> str:
     """Return a name, which YAML may have read as a number."""
+    if node.spelling and type(node.value) in (int, float):
+        return node.spelling
     if type(node.value) not in (str, int) or node.value == "" or contains_secret(str(node.value)):
         raise NacError("a name must be plain text", node.origin, hint="write the name in quotes")
     return str(node.value)

@@ -1,8 +1,9 @@
-"""Reads YAML into nodes, with the scalar rules of YAML 1.2 that the upstream tools use."""
+"""Reads YAML into nodes, with the scalar rules of YAML 1.2. A scalar that these rules would change keeps its text."""
 
 import math
 import re
 from collections.abc import Callable
+from functools import cached_property
 from typing import Any, Final, TypeAlias
 
 import yaml
@@ -11,6 +12,7 @@ from yaml._yaml import CParser
 from gitops_ctl.core.canonical import MAX_SAFE_INTEGER
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.diagnostic import Diagnostic
+from gitops_ctl.nac import pasted_text
 from gitops_ctl.nac.model import NacError, Node, Origin, build_problem
 from gitops_ctl.nac.secrets import build_env_marker, build_vault_marker
 
@@ -24,14 +26,19 @@ _WORDS: Final[dict[str, bool | None]] = {
     **dict.fromkeys(("", "~", "null", "Null", "NULL"), None),
 }
 _NUMBER_START: Final = frozenset("+-.0123456789")
+_LOOKAHEAD: Final = 400
 _LONGEST_NUMBER: Final = 40
 _INTEGER: Final = re.compile(r"[-+]?(?:(0b[01_]+|0o[0-7_]+|0x[0-9a-fA-F_]+)|[0-9][0-9_]*)")
 _FLOAT: Final = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
-# Numbers that are probably identifiers and lose characters: 010, sub-interface 1.10, 123e4.
-_LOSSY_NUMBER: Final = re.compile(r"0[0-9]+(?:\.[0-9]+)?|[0-9]+\.0*[1-9][0-9]*0|[0-9]+[eE][0-9]+")
-# In text copied from a web page, a no-break space can take the place of YAML's own space and change the structure.
-_NO_BREAK_SYNTAX: Final = re.compile(r"(?:-|[\w-]+:)?\xa0")
-_NO_BREAK_HINT: Final = "replace the no-break spaces (U+00A0) with spaces, or put the value in quotes"
+_SPELLED_BOOLS: Final = ("True", "TRUE", "False", "FALSE")
+_SPELLED_WORDS: Final = frozenset(
+    (
+        *_SPELLED_BOOLS,
+        *("Null", "NULL"),
+        *(form for word in ("yes", "no", "on", "off") for form in (word, word.title(), word.upper())),
+    )
+)
+YAML_BREAK: Final = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
 _STANDARD: Final = "tag:yaml.org,2002:"
 _TEXT_TAGS: Final = frozenset(("!", f"{_STANDARD}str", f"{_STANDARD}timestamp", f"{_STANDARD}binary"))
 _COLLECTION_TAGS: Final = frozenset((None, "!", f"{_STANDARD}map", f"{_STANDARD}seq"))
@@ -67,7 +74,10 @@ def read_plain_scalar(text: str) -> Any:
 
 
 class YamlLoader:
-    """Builds nodes from the events of libyaml. Warnings are appended to `problems`; an error raises `NacError`."""
+    """Builds nodes from the events of libyaml. Warnings are appended to `problems`; an error raises `NacError`.
+
+    A loader reads one text. With another `read_plain` it does not look for the mistakes of people.
+    """
 
     def __init__(
         self,
@@ -83,6 +93,9 @@ class YamlLoader:
         self._layer = layer
         self._locate = locate
         self._read_plain = read_plain
+        self._is_data = read_plain is read_plain_scalar
+        self._text = ""
+        self._needs_model = False
         self._anchors: dict[str, tuple[Node, int, int]] = {}
         self._size = 0
         self._alias_size = 0
@@ -90,6 +103,8 @@ class YamlLoader:
 
     def load_documents(self, text: str) -> list[Node]:
         """Return the documents that are not empty."""
+        self._text = text
+        self._has_comments = self._is_data and pasted_text.NUMBER_SIGN_IN_TEXT.search(text) is not None
         data = text.encode(errors="replace")
         parser = CParser(data)
         self._next_event: Callable[[], Any] = parser.get_event
@@ -98,8 +113,9 @@ class YamlLoader:
             while type(event := self._next_event()) is not yaml.StreamEndEvent:
                 if type(event) is yaml.DocumentStartEvent:
                     documents.append(self._build_node(self._next_event(), 0))
+                    documents[-1].needs_model = self._needs_model
         except yaml.MarkedYAMLError as error:
-            raise self._describe_syntax_error(error, text) from None
+            raise self._describe_syntax_error(error) from None
         except yaml.reader.ReaderError as error:
             origin = self._find_origin(yaml.Mark("", 0, data.count(b"\n", 0, error.position), 0, None, 0))
             raise NacError(f"not YAML: {error.reason}", origin, hint="remove the invisible character") from None
@@ -109,28 +125,30 @@ class YamlLoader:
             parser.dispose()
         return [document for document in documents if document.value is not None]
 
-    def _describe_syntax_error(self, error: yaml.MarkedYAMLError, text: str) -> NacError:
+    @cached_property
+    def _lines(self) -> list[str]:
+        return [*YAML_BREAK.split(self._text), ""]
+
+    def _read_rest_of_line(self, mark: Any) -> str:
+        return self._lines[mark.line][mark.column : mark.column + _LOOKAHEAD]
+
+    def _describe_syntax_error(self, error: yaml.MarkedYAMLError) -> NacError:
         mark = error.problem_mark or error.context_mark
         assert mark is not None
-        line = "".join(text.split("\n")[mark.line : mark.line + 1])
-        hint = ""
-        if "\t" in line[: mark.column + 1]:
-            hint = "replace the tab with spaces"
-        elif "\xa0" in text:
-            hint = _NO_BREAK_HINT
-        elif line.startswith("```"):
-            hint = "remove the Markdown fence"
-        elif line.lstrip().startswith("%{"):
-            hint = "directives only work in a file template; give that file a name that does not end in .yaml or .yml"
-        elif "${" in line:
-            hint = "put the value with ${...} in quotes"
+        # An open quote or bracket, or a key without its space, is noticed only in a later line.
+        is_open = any(word in (error.context or "") for word in ("scanning", "flow"))
+        marks = (mark, error.context_mark) if is_open and error.context_mark else (mark,)
+        hints = (
+            pasted_text.suggest_syntax_fix(self._lines[at.line][:_LOOKAHEAD], at.column, self._text) for at in marks
+        )
+        hint = next(filter(None, hints), "")
         cause = " ".join(part for part in (error.context, error.problem) if part)
         return NacError(f"not YAML: {cause}", self._find_origin(mark), hint=hint)
 
     def _find_origin(self, mark: Any) -> Origin:
         return self._locate(mark, mark)[0] if self._locate else Origin(self._file, mark.line + 1, mark.column + 1)
 
-    def _build_node(self, event: Any, depth: int, key_mark: Any = None) -> Node:
+    def _build_node(self, event: Any, depth: int, key: Any = None) -> Node:
         """Build a node. A collection gets the position of its key, which is where a reader looks for it."""
         kind = type(event)
         if kind is yaml.AliasEvent:
@@ -139,9 +157,9 @@ class YamlLoader:
         self._size += 1
         self._deepest = depth
         if kind is yaml.ScalarEvent:
-            node = self._build_scalar(event)
+            node = self._build_scalar(event, key.value if key else "")
         else:
-            origin = self._find_origin(key_mark or event.start_mark)
+            origin = self._find_origin((key or event).start_mark)
             if depth >= MAX_DEPTH:
                 raise NacError(f"nested deeper than {MAX_DEPTH} levels", origin, code=ErrorCode.NAC_LIMIT)
             if event.tag not in _COLLECTION_TAGS:
@@ -149,6 +167,8 @@ class YamlLoader:
             value = self._build_mapping(depth + 1) if kind is yaml.MappingStartEvent else self._build_list(depth + 1)
             node = Node(value, origin, self._layer)
         if event.anchor:
+            if kind is yaml.ScalarEvent and key:
+                self._check_lost_text(event, key.value, node.origin)
             self._anchors[event.anchor] = (node, self._size - size, self._deepest - depth)
         self._deepest = max(self._deepest, deepest)
         return node
@@ -180,8 +200,11 @@ class YamlLoader:
             if type(key) is not yaml.ScalarEvent:
                 hint = "write ${name} for a variable; {{ name }} is not a template here"
                 raise NacError("a key must be plain text", self._find_origin(key.start_mark), hint=hint)
-            self._check_spaces(key)
-            child = self._build_node(self._next_event(), depth, key.start_mark)
+            if "\xa0" in key.value:
+                self._check_spaces(key)
+            child = self._build_node(self._next_event(), depth, key)
+            if child.value is None:
+                self._check_colon(key, children)
             if key.value == "<<" and not key.style:
                 inherited.extend(child.value if type(child.value) is list else [child])
             elif key.value in children:
@@ -198,26 +221,72 @@ class YamlLoader:
         return children
 
     def _check_spaces(self, event: Any) -> None:
-        if "\xa0" in event.value and not event.style and _NO_BREAK_SYNTAX.match(event.value):
+        if not event.style and pasted_text.NO_BREAK_SYNTAX.match(event.value):
             origin = self._find_origin(event.start_mark)
-            raise NacError("a no-break space is used where YAML needs a space", origin, hint=_NO_BREAK_HINT)
+            raise NacError("a no-break space is used where YAML needs a space", origin, hint=pasted_text.NO_BREAK_HINT)
 
-    def _build_scalar(self, event: Any) -> Node:
+    def _check_colon(self, key: Any, before: dict[str, Node]) -> None:
+        """In `{vlans: 10,20}`, YAML reads 20 as a key without a value."""
+        if before and self._is_data and not self._read_rest_of_line(key.end_mark).lstrip().startswith(":"):
+            message = (
+                f"unknown key after the value of {next(reversed(before))[:60]}: inside braces, a comma ends a value"
+            )
+            hint = 'put a value with commas in quotes, such as "10,20,30"'
+            raise NacError(message, self._find_origin(key.start_mark), hint=hint)
+
+    def _check_characters(self, event: Any, key: str, origin: Origin) -> None:
+        self._check_spaces(event)
+        if not self._is_data:
+            return
+        if not event.style and pasted_text.CURLY_QUOTED.fullmatch(event.value):
+            message = "curly quotes do not quote in YAML; they become a part of the value"
+            hint = "replace them with straight quotes; to keep them, put straight quotes around them"
+            if key not in pasted_text.FREE_TEXT_KEYS:
+                raise NacError(message, origin, hint=hint)
+            self._warn(message, origin, hint)
+        elif (found := pasted_text.INVISIBLE.search(event.value)) and found[0] in self._lines[event.start_mark.line]:
+            self._warn(f"the value has the invisible character U+{ord(found[0]):04X}", origin, "type the value again")
+
+    def _check_lost_text(self, event: Any, key: str, origin: Origin) -> None:
+        """Warn about `description: &R&D lab` and `description: ! uplink`."""
+        is_lost = event.tag == "!" or (event.anchor and f"*{event.anchor}" not in self._text)
+        if is_lost and self._is_data and key in pasted_text.FREE_TEXT_KEYS:
+            self._warn("YAML drops the first word of a value if it starts with & or !", origin, pasted_text.QUOTE_HINT)
+
+    def _warn(self, message: str, origin: Origin, hint: str) -> None:
+        self._problems.append(build_problem(message, origin, hint=hint, severity="warning"))
+
+    def _build_scalar(self, event: Any, key: str) -> Node:
         text, mark = event.value, event.start_mark
         if self._locate:
             origin, variables = self._locate(mark, event.end_mark)
         else:
             origin, variables = Origin(self._file, mark.line + 1, mark.column + 1), ()
         self._size += len(text) >> 6
-        if event.tag is None and not event.style:
-            self._check_spaces(event)
-            value = self._read_plain(text)
-            if type(value) is not str and _LOSSY_NUMBER.fullmatch(text):
-                message = "this unquoted value is read as a number, which drops its zeros or its letter e"
-                self._problems.append(build_problem(message, origin, hint="put it in quotes", severity="warning"))
-        else:
+        if not text.isascii():
+            self._check_characters(event, key, origin)
+        if event.tag is not None or event.style:
+            if event.tag == "!":
+                self._check_lost_text(event, key, origin)
             value = _read_tagged(event.tag, text, origin)
-        return Node(value, origin, self._layer, None, variables, event.style in ("|", ">"))
+            # A template may put quotes around the variable of a bool.
+            spelling = text if variables and text in _SPELLED_BOOLS else ""
+            self._needs_model |= bool(spelling)
+            return Node(value, origin, self._layer, None, variables, event.style in ("|", ">"), spelling)
+        value = self._read_plain(text)
+        is_text = type(value) is str
+        if (
+            self._has_comments
+            and (is_text or key in pasted_text.FREE_TEXT_KEYS)
+            and pasted_text.is_cut_by_comment(key, self._read_rest_of_line(event.end_mark))
+        ):
+            hint = f"{pasted_text.QUOTE_HINT}; before a comment, write two spaces"
+            self._warn("the value ends before the #, which starts a comment", origin, hint)
+        if text in _SPELLED_WORDS or (not is_text and text not in _WORDS and text != str(value)):
+            self._needs_model = True
+            return Node(value, origin, self._layer, None, variables, spelling=text)
+        self._needs_model |= value is None
+        return Node(value, origin, self._layer, None, variables)
 
 
 def _read_tagged(tag: str | None, text: str, origin: Origin) -> Any:

@@ -50,7 +50,7 @@ class Merger:
         candidates = {key: [child] for key, child in mappings[0].value.items()}
         for mapping in mappings[1:]:
             for key, child in mapping.value.items():
-                if child.value is not None:
+                if child.value is not None or child.spelling:
                     candidates.setdefault(key, []).append(child)
         self._budget.spend(len(candidates))
         return {key: self.merge(children) if len(children) > 1 else children[0] for key, children in candidates.items()}
@@ -105,16 +105,19 @@ def _override(node: Node, earlier: Node) -> Node:
     while history[-1].overrode is not None:
         history.append(history[-1].overrode)
     for entry in reversed(history):
-        earlier = Node(entry.value, entry.origin, entry.layer, earlier, entry.variables, entry.is_block)
+        earlier = Node(entry.value, entry.origin, entry.layer, earlier, entry.variables, entry.is_block, entry.spelling)
     return earlier
 
 
 def _extract_scalars(item: Node) -> Scalars:
-    """Return the scalar fields of an item. A bool is wrapped in a tuple, because Python has `1 == True`."""
+    """Return the scalar fields of an item. A bool is wrapped in a tuple, because Python has `1 == True`.
+
+    In variables, which have no types, 2.10 and 2.1 differ.
+    """
     if type(item.value) is not dict:
         return {}
     return {
-        key: (value,) if type(value) is bool else value
+        key: (value,) if type(value) is bool else child.spelling if "." in child.spelling else value
         for key, child in item.value.items()
         if type(value := child.value) is not dict and type(value) is not list
     }

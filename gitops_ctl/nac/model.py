@@ -39,6 +39,9 @@ class Node:
         overrode: the value that this one replaced, which may have replaced another.
         variables: the variables that a template read to produce the value.
         is_block: the text is a YAML block scalar, so it starts on the line after `origin`.
+        spelling: the text of an unquoted scalar whose meaning depends on the type of its key, such as `010`, `2.100`,
+            `Null` or `no`. `value` is what YAML makes of it. `nac.scalars` decides between the two.
+        needs_model: on a loaded document: it holds a spelling or a null.
     """
 
     value: Any
@@ -47,6 +50,8 @@ class Node:
     overrode: "Node | None" = None
     variables: "tuple[tuple[str, Node], ...]" = ()
     is_block: bool = False
+    spelling: str = ""
+    needs_model: bool = False
 
     def replace_value(self, value: Any) -> "Node":
         """Return a node with the same history and another value."""
@@ -59,7 +64,7 @@ class Node:
             value = {key: child.copy_to_layer(layer) for key, child in value.items()}
         elif type(value) is list:
             value = [item.copy_to_layer(layer) for item in value]
-        return Node(value, self.origin, layer, self.overrode, self.variables, self.is_block)
+        return Node(value, self.origin, layer, self.overrode, self.variables, self.is_block, self.spelling)
 
     def to_plain(self) -> Any:
         """Return the value without origins."""

@@ -13,6 +13,8 @@ from gitops_ctl.nac.inventory import Inventory, Section, find_named, read_invent
 from gitops_ctl.nac.loader import YamlLoader
 from gitops_ctl.nac.merge import Merger
 from gitops_ctl.nac.model import FindModelType, NacError, Node, Origin, ResolvedDevice, ResolvedProject, build_problem
+from gitops_ctl.nac.scalars import DataModel, ScalarReader
+from gitops_ctl.nac.skipped_files import report_file_names
 from gitops_ctl.nac.terraform import ProjectInputs, find_inputs
 
 MAX_DEVICE_STEPS: Final = 2_000_000
@@ -40,12 +42,13 @@ def resolve_project(
     root: str,
     *,
     find_type: FindModelType = lambda _: None,
+    model: DataModel | None = None,
     selection: DeviceSelection | None = None,
 ) -> ResolvedProject:
     """Resolve the project at `root`, a path relative to the checkout. Bad input is reported in `problems`.
 
     `find_type` supplies what only the mapping tables know. It keeps defaults for the items of a list away from devices
-    without that list, and it recognizes configuration that is indented too little.
+    without that list, and it recognizes configuration that is indented too little. `model` has the types of the values.
     """
     recorded, selection = RecordingFiles(files), selection or DeviceSelection()
     problems: list[Diagnostic] = []
@@ -53,6 +56,9 @@ def resolve_project(
     try:
         inputs = find_inputs(recorded, root)
         documents = selection.load_data(recorded, inputs, problems)
+        problems.extend(report_file_names(files, inputs, "iosxe"))
+        scalars = ScalarReader(model or DataModel(), problems)
+        documents = [scalars.read_document(document) for document in documents]
         inventory = None if _has_errors(problems) else _merge_documents(documents, inputs, root, problems)
         if inventory is not None:
             problems[:] = report_misplaced_keys(inventory, find_type, problems)
@@ -61,7 +67,7 @@ def resolve_project(
             managed = [device for device in inventory.devices.values() if device.name not in skipped]
             problems.extend(_check_object_names(managed))
             inventory, sources = selection.wrap_sources(inventory, recorded)
-            resolver = DeviceResolver(inventory, inputs, sources, find_type, problems)
+            resolver = DeviceResolver(inventory, inputs, sources, find_type, scalars)
             selected = [device for device in managed if selection.includes(device.name)]
             devices = tuple(_resolve_devices(resolver, selected, problems))
             project = ResolvedProject(root, devices, skipped=skipped, model_version=inputs.version or "1.0.0")

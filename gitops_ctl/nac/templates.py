@@ -12,17 +12,16 @@ from typing import Any, Final, TypeAlias
 
 from gitops_ctl.core.canonical import MAX_SAFE_INTEGER
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.nac.hcl.expressions import Function, Interpolation, Output, Scope
 from gitops_ctl.nac.hcl.parser import ParsedTemplate, parse_template
-from gitops_ctl.nac.hcl.values import Budget, HclError, LimitError
-from gitops_ctl.nac.loader import YamlLoader
+from gitops_ctl.nac.hcl.values import Budget, HclError, LimitError, SpelledValue
+from gitops_ctl.nac.loader import YAML_BREAK, YamlLoader
 from gitops_ctl.nac.model import NacError, Node, Origin
+from gitops_ctl.nac.scalars import KeyPath, ScalarReader
 
 Variables: TypeAlias = Mapping[str, Node]
 
 _UNDEFINED: Final = re.compile(r"the variable '([^']+)' is not defined")
-_YAML_BREAK: Final = re.compile("\r\n|[\n\r\x85\u2028\u2029]")
 
 
 def has_template(value: Any) -> bool:
@@ -81,6 +80,8 @@ def build_node(value: Any, like: Node) -> Node:
         value = {key: build_node(child, like) for key, child in value.items()}
     elif isinstance(value, list):
         value = [build_node(element, like) for element in value]
+    elif type(value) is SpelledValue:
+        return Node(value.value, like.origin, like.layer, like.overrode, like.variables, spelling=value.text)
     elif type(value) in (int, Fraction) and abs(value) > MAX_SAFE_INTEGER:
         value = str(int(value))
     elif type(value) is Fraction:
@@ -88,27 +89,43 @@ def build_node(value: Any, like: Node) -> Node:
     return like.replace_value(value)
 
 
+def _add_spellings(node: Node, plain: Any) -> Any:
+    """Return the plain value of a variable, in which each number, bool and null knows how it was typed."""
+    if type(plain) is dict:
+        return {key: _add_spellings(node.value[key], child) for key, child in plain.items()}
+    if type(plain) is list:
+        return list(map(_add_spellings, node.value, plain))
+    return SpelledValue(plain, node.spelling) if node.spelling and type(plain) is not str else plain
+
+
 class TemplateRenderer:
     """Renders the templates of one project. `budget` is replaced for each device."""
 
-    def __init__(self, functions: Mapping[str, Function], budget: Budget, problems: list[Diagnostic]) -> None:
+    def __init__(self, functions: Mapping[str, Function], budget: Budget, scalars: ScalarReader) -> None:
+        self._scalars = scalars
+        self._needs_model = False
         self.budget = budget
         self._functions = functions
-        self._problems = problems
+        self._problems = scalars.problems
         self._parsed: dict[str, ParsedTemplate] = {}
         self._plain: dict[Node, Any] = {}
         self._rendered_files: dict[tuple[object, ...], Node] = {}
 
-    def render_values(self, node: Node, variables: Variables) -> Node:
-        """Render the strings in a tree, and drop null list items. Parts that do not change are shared."""
+    def render_values(self, node: Node, variables: Variables, path: KeyPath = ()) -> Node:
+        """Render the strings in a configuration, or in its part at `path`. Parts that do not change are shared."""
+        self._needs_model = False
+        rendered = self._render_tree(node, variables)
+        return self._scalars.read_configuration(rendered, path) if self._needs_model else rendered
+
+    def _render_tree(self, node: Node, variables: Variables) -> Node:
         value = node.value
         if type(value) is dict:
             self.budget.spend(len(value))
-            children = {key: self.render_values(child, variables) for key, child in value.items()}
+            children = {key: self._render_tree(child, variables) for key, child in value.items()}
             return node if children == value else node.replace_value(children)
         if type(value) is list:
             self.budget.spend(len(value))
-            items = [rendered for item in value if (rendered := self.render_values(item, variables)).value is not None]
+            items = [rendered for item in value if (rendered := self._render_tree(item, variables)).value is not None]
             return node if items == value else node.replace_value(items)
         return self._render_string(node, variables) if has_template(value) else node
 
@@ -144,7 +161,8 @@ class TemplateRenderer:
         if len(documents) > 1 or (documents and type(documents[0].value) is not dict):
             message = "a file template must render to one YAML mapping"
             raise NacError(message, documents[-1].origin, code=ErrorCode.NAC_TEMPLATE_INVALID)
-        return documents[0] if documents else Node({}, start, layer)
+        document = documents[0] if documents else Node({}, start, layer)
+        return self._scalars.read_configuration(document) if document.needs_model else document
 
     def _render_string(self, node: Node, variables: Variables) -> Node:
         source = SourceText.from_node(node)
@@ -152,6 +170,7 @@ class TemplateRenderer:
             parsed = self._parse(source.text)
             value = parsed.template.evaluate(self._build_scope(parsed, variables))
             self.budget.spend_deep(value)
+            self._needs_model |= type(value) in (SpelledValue, dict) or isinstance(value, list)
             used = tuple((name, variables[name]) for name in parsed.names if name in variables)
             return build_node(value, Node(None, node.origin, node.layer, node.overrode, (*node.variables, *used)))
 
@@ -166,7 +185,7 @@ class TemplateRenderer:
         for name in parsed.names:
             if (node := variables.get(name)) is not None:
                 if node not in self._plain:
-                    self._plain[node] = node.to_plain()
+                    self._plain[node] = _add_spellings(node, node.to_plain())
                 values[name] = self._plain[node]
         return Scope(values, self._functions, self.budget)
 
@@ -180,7 +199,7 @@ class _RenderedText:
         self._source = source
         self._variables = variables
         self._piece_starts = [0, *itertools.accumulate(map(len, output.pieces[:-1]))]
-        self._line_starts = [0, *(match.end() for match in _YAML_BREAK.finditer(self.text))]
+        self._line_starts = [0, *(match.end() for match in YAML_BREAK.finditer(self.text))]
 
     def _find_offset(self, mark: Any) -> int:
         offset: int = self._line_starts[min(mark.line, len(self._line_starts) - 1)] + mark.column

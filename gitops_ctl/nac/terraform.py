@@ -2,7 +2,7 @@
 
 import posixpath
 import re
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -16,6 +16,10 @@ from gitops_ctl.nac.model import NacError, Node, Origin
 from gitops_ctl.nac.templates import SourceText, build_node
 
 DATA_SUFFIXES: Final = (".yaml", ".yml")
+# Misnamed data: vlans.nac.yaml.txt from Notepad, vlans.ymal, vlans. Copies that editors and Git leave are not.
+_MAY_BE_DATA: Final = re.compile(
+    r"(?!\.[_#]|.*(?:~|\.(?:bak|orig|sw.))$)(?:.*\.(?:nac|y[aml]{1,4}|txt$)|[^.]*$)", re.IGNORECASE
+)
 _MAX_STEPS: Final = 2_000_000
 _VERSION: Final = re.compile(r"(?:^\s*(=|~>)?\s*v?|[?&]ref=v?)([0-9]+\.[0-9]+(?:\.[0-9]+)?(?:-[\w.]+)?)\s*$")
 
@@ -30,6 +34,7 @@ class ProjectInputs:
         data_files: in merge order.
         model: the `model` argument, which is merged last.
         version: the version of the upstream module, or empty if the project does not pin one.
+        skipped_files: files among the data that are not read, although their name suggests data.
     """
 
     base: str
@@ -39,6 +44,7 @@ class ProjectInputs:
     managed_devices: tuple[Node, ...] = ()
     managed_device_groups: tuple[Node, ...] = ()
     version: str = ""
+    skipped_files: tuple[str, ...] = ()
 
 
 def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> ProjectInputs:
@@ -53,11 +59,12 @@ def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> Pr
     if (inputs := terraform.read_module(product)) is not None:
         return inputs
     data = posixpath.join(root, "data")
-    data_files = _list_data_files(files, data if files.is_directory(data) else root, hidden=False)
+    data_files, skipped = _list_data_files(files, [data if files.is_directory(data) else root], hidden=False)
     if not data_files:
         hint = "name a Terraform root, a directory with .yaml files, or one data file"
+        hint += f"; {skipped[0]} is not read because of its name" if skipped else ""
         raise NacError("there is no Network as Code data here", Origin(root or "."), hint=hint)
-    return ProjectInputs(root, tuple(data_files))
+    return ProjectInputs(root, tuple(data_files), skipped_files=skipped)
 
 
 def guess_root(files: ProjectFiles, path: str, data_directories: Collection[str]) -> str:
@@ -72,8 +79,18 @@ def guess_root(files: ProjectFiles, path: str, data_directories: Collection[str]
     return next(directory for directory in reversed(above) if directory in data_directories)
 
 
-def _list_data_files(files: ProjectFiles, directory: str, *, hidden: bool) -> list[str]:
-    return [path for path in list_files(files, directory, hidden=hidden) if path.endswith(DATA_SUFFIXES)]
+def _list_data_files(
+    files: ProjectFiles, directories: Iterable[str], *, hidden: bool
+) -> tuple[list[str], tuple[str, ...]]:
+    """Return the data files, and the other files that may have been meant as data."""
+    data, skipped = [], []
+    for path in (path for directory in directories for path in list_files(files, directory, hidden=hidden)):
+        name = posixpath.basename(path)
+        if name.lower().endswith(DATA_SUFFIXES) and (hidden or not name.startswith(".")):
+            data.append(path)
+        elif _MAY_BE_DATA.match(name):
+            skipped.append(path)
+    return data, tuple(skipped)
 
 
 class _Namespace(dict[str, Any]):
@@ -179,11 +196,8 @@ class _TerraformRoot:
         if module is None:
             return None
         source, block = module
-        data_files = [
-            path
-            for directory in self._read_paths(source, block, "yaml_directories")
-            for path in _list_data_files(self._files, directory, hidden=True)
-        ]
+        directories = self._read_paths(source, block, "yaml_directories")
+        data_files, skipped = _list_data_files(self._files, directories, hidden=True)
         data_files += self._read_paths(source, block, "yaml_files")
         # Module 0.1.0 has no such lists and reads any template file, so they are checked but do not restrict.
         for name in ("template_directories", "template_files"):
@@ -200,4 +214,5 @@ class _TerraformRoot:
             managed_devices=self._read_texts(source, block, "managed_devices"),
             managed_device_groups=self._read_texts(source, block, "managed_device_groups"),
             version=pinned[2] if pinned else "",
+            skipped_files=tuple(path for path in skipped if path not in data_files),
         )

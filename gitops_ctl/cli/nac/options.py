@@ -15,6 +15,7 @@ from gitops_ctl.cli.output import echo, sanitize
 from gitops_ctl.core.errors import NotFound
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.files.worktree import find_repository_root, is_root
+from gitops_ctl.iosxe.mapping.leaf_types import TableModel
 from gitops_ctl.iosxe.mapping.table import list_table_keys, load_table
 from gitops_ctl.iosxe.validation.project import validate_project
 from gitops_ctl.nac.files import DirectoryFiles, ProjectFiles
@@ -44,7 +45,7 @@ def resolve_files(files: ProjectFiles, root: str, *, selection: DeviceSelection 
     was_enabled = gc.isenabled()
     gc.disable()
     try:
-        return resolve_project(files, root, find_type=find_model_type, selection=selection)
+        return resolve_project(files, root, find_type=find_model_type, model=TableModel(), selection=selection)
     finally:
         if was_enabled:
             gc.enable()

@@ -4,8 +4,10 @@ A file that has an `apiVersion` or a top-level `kind` is always a manifest. Othe
 raw data, and its objects would be pruned.
 """
 
+import json
 import re
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -28,11 +30,12 @@ _BOM: Final = b"\xef\xbb\xbf"
 
 def is_data_file(path: str, content: bytes) -> bool:
     """Return True for a file named `*.nac.yaml`, or a YAML file with a product as a top-level key."""
+    content = _to_ascii_compatible(content)
     has_word = b"iosxe" in content or b"catalyst_center" in content or b"sdwan" in content
     if not path.endswith(_DATA_SUFFIXES) and (not has_word or path.endswith(".json")):
         return False
     return not _is_manifest(content) and (
-        path.endswith(_DATA_SUFFIXES) or _PRODUCT.search(content.removeprefix(_BOM)) is not None
+        path.endswith(_DATA_SUFFIXES) or _PRODUCT.search(content.removeprefix(_BOM).replace(b"\r", b"\n")) is not None
     )
 
 
@@ -50,14 +53,28 @@ def drop_template_problems(
     if not data_files or not suspects:
         return all_problems
     names = tuple(
-        {f"/{name.decode(errors='replace')}" for path in data_files for name in _TEMPLATE_FILE.findall(read(path))}
+        {
+            f"/{name.decode(errors='replace')}"
+            for path in data_files
+            for name in _TEMPLATE_FILE.findall(_to_ascii_compatible(read(path)))
+        }
     )
-    templates = {file for file in suspects if f"/{file}".endswith(names) and not _is_manifest(read(file))}
+    templates = {
+        file for file in suspects if f"/{file}".endswith(names) and not _is_manifest(_to_ascii_compatible(read(file)))
+    }
     return [problem for problem in all_problems if problem.file not in templates]
+
+
+def _to_ascii_compatible(content: bytes) -> bytes:
+    """Return UTF-16 and UTF-32 as UTF-8, since the resolver reads them. Anything else is returned as it is."""
+    if b"\0" in content[:8]:
+        with suppress(UnicodeError):
+            return content.decode(json.detect_encoding(content)).encode()
+    return content
 
 
 def _is_manifest(content: bytes) -> bool:
     if b"\0" in content:
-        return True  # UTF-16 or UTF-32: assume a manifest, so that the loader reports the encoding
+        return True  # not text: assume a manifest, so that the loader reports the encoding
     has_word = b"apiVersion" in content or b"kind" in content
     return has_word and _MANIFEST.search(content.removeprefix(_BOM)) is not None

@@ -17,7 +17,10 @@ _CONFIGURATION: Final = {"$ref": "#/definitions/configuration"}
 _PROFILE: Final = {
     "type": ["object", "null"],
     "additionalProperties": False,
-    "properties": {"release": {**_TEXT, "examples": list(RELEASES)}, "platform": {"enum": [*PLATFORMS, None]}},
+    "properties": {
+        "release": {"type": ["string", "number", "null"], "examples": list(RELEASES)},
+        "platform": {"enum": [*PLATFORMS, None]},
+    },
 }
 
 Schema = dict[str, Any]

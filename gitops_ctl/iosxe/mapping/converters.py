@@ -32,7 +32,7 @@ class Converter:
 def _parse_vlan(value: JsonValue) -> int:
     text = str(value).strip()
     if isinstance(value, bool) or not re.fullmatch(r"[0-9]{1,4}", text) or not 1 <= int(text) <= MAX_VLAN:
-        raise ValueError(f"expected VLAN ids from 1 to {MAX_VLAN}")
+        raise ValueError(f'expected VLAN ids from 1 to {MAX_VLAN}, with commas and plain hyphens: "10,20-29"')
     return int(text)
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.iosxe.mapping.hints import suggest_choice, suggest_structure
 from gitops_ctl.iosxe.mapping.table import DataKind, Shape
 from gitops_ctl.iosxe.mapping.values import format_choices
 from gitops_ctl.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
@@ -116,14 +117,18 @@ class DataReader:
         if "converted" in kinds:
             return DataValue("given", pointer, shape, structured=source)
         if isinstance(source, Mapping):
-            return self._read_mapping(source, shape, pointer) if "mapping" in kinds else self._reject(shape, pointer)
+            return (
+                self._read_mapping(source, shape, pointer)
+                if "mapping" in kinds
+                else self._reject(source, shape, pointer)
+            )
         if not isinstance(source, str | int | float):
             return self._read_list(source, shape, pointer)
-        return self._read_value(source, shape, pointer) if "value" in kinds else self._reject(shape, pointer)
+        return self._read_value(source, shape, pointer) if "value" in kinds else self._reject(source, shape, pointer)
 
     def _read_list(self, source: Iterable[JsonValue], shape: Shape, pointer: str) -> Data | None:
         if not shape.kinds & {"values", "mappings"}:
-            return self._reject(shape, pointer)
+            return self._reject(list(source), shape, pointer)
         values: list[DataValue] = []
         mappings: list[DataMapping] = []
         for index, item in enumerate(source):
@@ -133,7 +138,7 @@ class DataReader:
             elif isinstance(item, str | int | float) and "values" in shape.kinds and not mappings:
                 values.extend(filter(None, [self._read_value(item, shape, at)]))
             elif item is not None:
-                self._reject(shape, at)
+                self._reject(item, shape, at, is_item=True)
         return mappings or values or None
 
     def _read_mapping(self, source: Mapping[str, JsonValue], shape: Shape, pointer: str) -> DataMapping:
@@ -168,13 +173,13 @@ class DataReader:
             return self._reject_value(pointer, "contains a control character")
         return value
 
-    def _reject_value(self, pointer: str, reason: str) -> DataValue | None:
-        self._diagnostics.append(MappingDiagnostic(pointer, f"{describe_pointer(pointer)} {reason}"))
+    def _reject_value(self, pointer: str, reason: str, hint: str = "") -> DataValue | None:
+        self._diagnostics.append(MappingDiagnostic(pointer, f"{describe_pointer(pointer)} {reason}", hint))
         return None
 
-    def _reject(self, shape: Shape, pointer: str) -> Data | None:
+    def _reject(self, source: JsonValue, shape: Shape, pointer: str, *, is_item: bool = False) -> Data | None:
         expected = " or ".join(sorted(_KIND_NAMES[kind] for kind in shape.kinds)) or _KIND_NAMES["value"]
-        return self._reject_value(pointer, f"must be {expected}")
+        return self._reject_value(pointer, f"must be {expected}", suggest_structure(source, shape, is_item=is_item))
 
 
 def _format_scalar(value: str | float | bool) -> str:
@@ -221,7 +226,8 @@ def _explain_unused(value: DataValue) -> MappingDiagnostic:
             value.pointer, f"{value.label} cannot come from a Secret", "write the value in the data"
         )
     if expected:
-        return MappingDiagnostic(value.pointer, f"invalid {value.label}: expected {format_choices(expected)}")
+        hint = "" if value.secret else suggest_choice(value.text, expected)
+        return MappingDiagnostic(value.pointer, f"invalid {value.label}: expected {format_choices(expected)}", hint)
     if value.unavailable:
         return MappingDiagnostic(
             value.pointer, f"{value.label} is not available on {value.unavailable}", "remove the key"

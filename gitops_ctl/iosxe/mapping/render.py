@@ -8,6 +8,7 @@ from gitops_ctl.iosxe.mapping.converters import CONVERTERS
 from gitops_ctl.iosxe.mapping.data import Data, DataMapping, DataValue, MappingDiagnostic, describe_pointer
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.forms import has_path, is_chosen
+from gitops_ctl.iosxe.mapping.hints import is_interface_id, suggest_value
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.syntax import OWN_VALUE, POSITION, Condition, PathStep, PathTemplate, Template, Variable
 from gitops_ctl.iosxe.mapping.table import Group, Row, Shape
@@ -289,10 +290,13 @@ class TableRenderer:
             return text
         elif name := find_enumeration_name(leaf, text):
             return name
+        elif is_interface_id(describe_pointer(culprit.pointer)) and any(member.patterns for member in leaf.type):
+            problem = "the number of one interface, such as 1/0/1 or 2.100"
         else:
             problem = describe_type(leaf) + (f" in {self._profile}" if self._profile != Profile() else "")
         culprit.used = True
-        self._report(culprit.pointer, f"invalid {culprit.label}: expected {problem}")
+        hint = "" if culprit.secret else suggest_value(describe_pointer(culprit.pointer), culprit.text, leaf)
+        self._report(culprit.pointer, f"invalid {culprit.label}: expected {problem}", hint)
         raise _InvalidValue
 
     def _remember_secrets(self, values: Iterable[DataValue]) -> bool:

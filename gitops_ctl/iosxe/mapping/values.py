@@ -28,7 +28,8 @@ def _is_within(number: float, member: YangType) -> bool:
     return not member.ranges or any(low <= number <= high for low, high in member.ranges)
 
 
-def _accepts(member: YangType, text: str) -> bool:
+def accepts_text(member: YangType, text: str) -> bool:
+    """Return True if one member of a union accepts the text."""
     match member.base:
         case "integer":
             return _INTEGER.fullmatch(text) is not None and _is_within(int(text), member)
@@ -50,7 +51,7 @@ def _accepts(member: YangType, text: str) -> bool:
 
 def is_valid_value(leaf: YangNode, text: str) -> bool:
     """Return True if the leaf's type accepts the text."""
-    return any(_accepts(member, text) for member in leaf.type)
+    return any(accepts_text(member, text) for member in leaf.type)
 
 
 def find_enumeration_name(leaf: YangNode, text: str) -> str | None:
@@ -70,15 +71,15 @@ def normalize_value(leaf: YangNode, text: str) -> str:
 
 def _normalize_by_type(leaf: YangNode, text: str) -> str:
     for member in leaf.type:
-        if member.base == "integer" and _accepts(member, text):
+        if member.base == "integer" and accepts_text(member, text):
             return str(int(text))
-        if member.base == "decimal" and _accepts(member, text):
+        if member.base == "decimal" and accepts_text(member, text):
             return f"{Decimal(text).normalize():f}"
         if member.numbers and text in member.names and (number := member.numbers[member.names.index(text)]) is not None:
             return str(number)
         if member.format == "ipv6" and ":" in text and (address := _normalize_ipv6(text)):
             return address
-        if member.format == "mac" and _accepts(member, text):
+        if member.format == "mac" and accepts_text(member, text):
             return re.sub(r"[.:-]", "", text).lower()
     return text.replace("\r\n", "\n")
 

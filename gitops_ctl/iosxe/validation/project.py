@@ -8,6 +8,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.iosxe.mapping.profile import read_profile
+from gitops_ctl.iosxe.validation.addresses import check_addresses
 from gitops_ctl.iosxe.validation.configuration import (
     check_literal_secrets,
     check_mapping,
@@ -62,6 +63,7 @@ def _validate_device(device: ResolvedDevice) -> Iterator[ObjectDiagnostic]:
     yield from check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT)
     # A definition with an error would make each of its uses look dangling.
     if not any(diagnostic.severity == "error" for diagnostic in diagnostics):
+        yield from check_addresses(configuration)
         yield from check_references(configuration, secret_pointers=secrets)
         yield from check_routed_ports(configuration, profile)
 

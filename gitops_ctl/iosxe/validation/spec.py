@@ -10,6 +10,7 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.parsing.yaml_parser import MAX_PARSE_DIAGNOSTICS
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.iosxe.mapping.profile import read_profile
+from gitops_ctl.iosxe.validation.addresses import check_addresses
 from gitops_ctl.iosxe.validation.configuration import (
     check_literal_secrets,
     check_mapping,
@@ -42,6 +43,8 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
         return errors[:MAX_PARSE_DIAGNOSTICS]
     diagnostics += check_release(profile, "/spec/yangProfile/release")
     diagnostics += _prefix_pointers(check_literal_secrets(configuration, secret_pointers=secrets, hint=_SECRET_HINT))
+    # Not errors here: a Sync must still apply the commits that it has accepted.
+    diagnostics += _prefix_pointers(replace(item, severity="warning") for item in check_addresses(configuration))
     diagnostics += _prefix_pointers(check_routed_ports(configuration, profile))
     diagnostics += _prefix_pointers(check_references(configuration, secret_pointers=secrets))
     return diagnostics[:MAX_PARSE_DIAGNOSTICS]

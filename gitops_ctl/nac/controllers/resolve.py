@@ -17,7 +17,9 @@ from gitops_ctl.nac.inventory import read_section
 from gitops_ctl.nac.merge import Merger
 from gitops_ctl.nac.model import SECRET_PLACEHOLDER, NacError, Node, Origin, SecretReference, build_problem
 from gitops_ctl.nac.resolve import MAX_PROJECT_STEPS, load_data
+from gitops_ctl.nac.scalars import DataModel, ScalarReader
 from gitops_ctl.nac.secrets import VAULT_HEADER, contains_secret, require_whole_secret
+from gitops_ctl.nac.skipped_files import report_file_names
 from gitops_ctl.nac.templates import build_node
 from gitops_ctl.nac.terraform import find_inputs
 
@@ -76,7 +78,11 @@ def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: 
     document = ResolvedDocument(root, product)
     try:
         inputs = find_inputs(recorded, root, product=product)
-        loaded = load_data(recorded, inputs, problems, product=product)
+        problems.extend(report_file_names(files, inputs, product))
+        scalars = ScalarReader(DataModel(), problems)
+        loaded = [
+            scalars.read_document(data, product) for data in load_data(recorded, inputs, problems, product=product)
+        ]
         if not any(problem.is_error for problem in problems):
             tree = _merge(loaded, Origin(root or "."), product, defaults, problems)
             secrets: list[SecretReference] = []

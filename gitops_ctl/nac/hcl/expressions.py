@@ -12,10 +12,12 @@ from gitops_ctl.nac.hcl.values import (
     Budget,
     HclError,
     Number,
+    SpelledValue,
     UnsupportedError,
     build_identity,
     check_text_length,
     describe_type,
+    drop_spelling,
     format_value,
     get_element,
     list_entries,
@@ -193,7 +195,7 @@ class Binary(Expression):
         if self.symbol == "||":
             return self.left.evaluate(scope, to_bool) or self.right.evaluate(scope, to_bool)
         if self.symbol in ("==", "!="):
-            operands = self.left.evaluate(scope), self.right.evaluate(scope)
+            operands = self.left.evaluate(scope, drop_spelling), self.right.evaluate(scope, drop_spelling)
             if type(operands[0]) is type(operands[1]) or None not in operands:
                 scope.budget.spend_deep(operands[0])
                 scope.budget.spend_deep(operands[1])
@@ -258,6 +260,8 @@ class Call(Expression):
         if self.expand:
             scope.budget.spend_shallow(values[-1])
             values.extend(to_list(values.pop()))
+        # Only a number keeps its spelling, so that `coalesce` sees a null and `tostring` gives "true".
+        values = [item.value if type(item) is SpelledValue and item.text.isalpha() else item for item in values]
         try:
             return function(scope.budget, values)
         except HclError as error:

@@ -6,6 +6,7 @@ are precise enough that `0.1 + 0.2 == 0.3`.
 
 import re
 from collections.abc import Hashable, Iterable
+from dataclasses import dataclass
 from decimal import Context
 from fractions import Fraction
 from typing import Any, Final, TypeAlias
@@ -71,6 +72,19 @@ class HclSet(list[Any]):
     """A set: distinct elements in sorted order. In a `for`, each element is its own key."""
 
 
+@dataclass(frozen=True, slots=True)
+class SpelledValue:
+    """An unquoted variable such as `010`, `2.100` or `True`: `text` where it is written out, otherwise `value`."""
+
+    value: float | bool | None
+    text: str
+
+
+def drop_spelling(value: Any) -> Any:
+    """Return the number, bool or null of a `SpelledValue`, and any other value as it is."""
+    return value.value if type(value) is SpelledValue else value
+
+
 def check_text_length(length: int) -> None:
     """Raise `LimitError` if a string of this length would be too long. Call it before building the string."""
     if length > MAX_TEXT_LENGTH:
@@ -79,6 +93,7 @@ def check_text_length(length: int) -> None:
 
 def describe_type(value: Any) -> str:
     """Name the type of a value for a message, which never shows the value."""
+    value = drop_spelling(value)
     if value is None:
         return "null"
     names = ((bool, "a bool"), (str, "a string"), (HclSet, "a set"), (list, "a list"), (dict, "a mapping"))
@@ -98,6 +113,8 @@ def to_number(value: Any) -> Number:
         return value
     if type(value) is float:
         return normalize_number(Fraction(repr(value)))
+    if type(value) is SpelledValue:
+        return to_number(value.value)
     if isinstance(value, str) and _NUMBER.fullmatch(to_text(value)):
         return normalize_number(Fraction(value))
     raise HclError(f"a number is required, not {describe_type(value)}")
@@ -115,6 +132,8 @@ def to_bool(value: Any) -> bool:
     """Convert a bool, or its spelling as a string."""
     if type(value) is bool:
         return value
+    if type(value) is SpelledValue:
+        return to_bool(value.value)
     if isinstance(value, str) and to_text(value) in ("true", "false", "1", "0"):
         return value in ("true", "1")
     raise HclError(f"a bool is required, not {describe_type(value)}")
@@ -126,6 +145,8 @@ def format_value(value: Any) -> str:
         return value
     if type(value) is bool:
         return "true" if value else "false"
+    if type(value) is SpelledValue:
+        return value.text
     if value is None or isinstance(value, (list, dict)):
         raise HclError(f"a string is required, not {describe_type(value)}")
     number = to_number(value)
@@ -158,6 +179,7 @@ def to_mapping(value: Any) -> dict[str, Any]:
 
 def build_identity(value: Any) -> Hashable:
     """Return a hashable form that is equal exactly where HCL's `==` is true. Python alone has `1 == True`."""
+    value = drop_spelling(value)
     if type(value) is str or value is None:
         return value
     if type(value) is bool:
@@ -180,8 +202,8 @@ def unify_elements(elements: Iterable[Any]) -> list[Any]:
 def build_set(elements: Iterable[Any]) -> HclSet:
     """Build a set, in the order in which Terraform iterates primitive elements."""
     distinct = list({build_identity(value): value for value in unify_elements(elements)}.values())
-    if not any(value is None or isinstance(value, (list, dict)) for value in distinct):
-        distinct.sort()
+    if not any(drop_spelling(value) is None or isinstance(value, (list, dict)) for value in distinct):
+        distinct.sort(key=drop_spelling)
     return HclSet(distinct)
 
 

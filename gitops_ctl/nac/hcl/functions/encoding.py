@@ -5,6 +5,7 @@ import csv
 import hashlib
 import io
 import json
+import re
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any, Final
@@ -13,10 +14,11 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.parsing.scalars import parse_plain_scalar
 from gitops_ctl.nac.hcl.expressions import Function
 from gitops_ctl.nac.hcl.functions.signature import Builtin, keep
-from gitops_ctl.nac.hcl.values import Budget, HclError, LimitError, format_value, to_number, to_text
+from gitops_ctl.nac.hcl.values import Budget, HclError, LimitError, SpelledValue, format_value, to_number, to_text
 from gitops_ctl.nac.loader import YamlLoader
 from gitops_ctl.nac.model import NacError
 
+_JSON_NUMBER: Final = re.compile(r"-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][-+]?[0-9]+)?")
 _GO_ESCAPES: Final = {ord(character): f"\\u{ord(character):04x}" for character in "<>&\u2028\u2029"}
 
 
@@ -32,6 +34,8 @@ def encode_json(value: Any) -> str:
         return "{" + ",".join(f"{encode_json(key)}:{encode_json(value[key])}" for key in sorted(value)) + "}"
     if isinstance(value, list):
         return "[" + ",".join(map(encode_json, value)) + "]"
+    if type(value) is SpelledValue and not _JSON_NUMBER.fullmatch(value.text):
+        value = value.text if value.text.lstrip("+").isdecimal() else value.value
     return _encode_primitive(value).translate(_GO_ESCAPES)
 
 

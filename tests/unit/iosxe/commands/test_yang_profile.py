@@ -50,7 +50,7 @@ def test_an_address_on_a_default_switch_port_is_a_warning(checkout, platform, mo
     assert checkout.check() == [(INVALID, "warning", DEVICES, 10)] * is_named
 
 
-@pytest.mark.parametrize("profile", ["{release: 17.12}", "{release: latest}", "{platform: C9300}", "{version: x}"])
+@pytest.mark.parametrize("profile", ["{release: 17}", "{release: latest}", "{platform: C9300}", "{version: x}"])
 def test_a_bad_profile_is_one_error(checkout, profile):
     declare(checkout, profile)
     assert checkout.check() == [("nac-data-invalid", "error", GROUP, 6)]
