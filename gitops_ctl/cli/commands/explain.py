@@ -5,7 +5,7 @@ checkout that contains this revision adds the file, the commit that last changed
 authorizing rule.
 """
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from pathlib import Path
 
@@ -144,9 +144,12 @@ def explain_object(  # noqa: PLR0913 - one parameter per option
     if "configuration" in details or "controller" in details:
         # These describe the object in its Sync, and would be mistaken for the state of the device.
         plain = {f"sync {name}" if name in ("ready", "drift") else name: value for name, value in plain.items()}
-    rows = tuple((name, str(value)) for name, value in plain.items() if value not in ("", None))
+    rows = tuple((name, _format_fact(value)) for name, value in plain.items() if value not in ("", None))
     commit = get_object(details, "commit")
-    rows += tuple((name, str(value)) for name, value in _format_commit_rows(commit))
+    rows += tuple(
+        (name, str(value))
+        for name, value in _format_commit_rows(commit, file=get_str(details, "file").rpartition(":")[0])
+    )
     rows += tuple(format_config_explanation(get_object(details, "configuration")))
     rows += tuple(format_controller_explanation(get_object(details, "controller")))
     write_result(CommandResult("Explanation", details, Table(("FACT", "VALUE"), rows), (str(object_id),)), form=output)
@@ -337,14 +340,19 @@ def _describe_history(
     return location | ({"commit": to_json(report)} if report is not None else {"commit": {"commit": touched}})
 
 
-def _format_commit_rows(commit: JsonObject) -> list[tuple[str, object]]:
+def _format_commit_rows(commit: JsonObject, *, file: str) -> list[tuple[str, object]]:
+    """Return the facts of a commit, with only its changes to `file`."""
     rows: list[tuple[str, object]] = []
     for name, value in commit.items():
-        if isinstance(value, (list, tuple)):
-            rows += [
-                (name, ", ".join(f"{k}={v}" for k, v in item.items()) if isinstance(item, dict) else item)
-                for item in value
-            ]
-        elif value not in ("", None):
-            rows.append((name, value))
+        if name == "changes":
+            changes = [change for change in get_objects(commit, name) if get_str(change, "path") == file]
+            rows += [(name, _format_fact(change)) for change in changes]
+        elif value not in ("", None, []):
+            rows.append((name, _format_fact(value)))
     return rows
+
+
+def _format_fact(value: object) -> str:
+    if isinstance(value, Mapping):
+        return "; ".join(f"{name}: {_format_fact(item)}" for name, item in value.items() if item not in ("", None, []))
+    return ", ".join(map(_format_fact, value)) if isinstance(value, list | tuple) else str(value)

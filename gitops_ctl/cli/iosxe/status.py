@@ -54,6 +54,11 @@ def locate_unverified(obj: JsonObject, directory: Path) -> JsonObject:
 
 def summarize_config(obj: JsonObject) -> JsonObject:
     """Return the stable form of one object in `status`."""
+    return {**summarize_config_state(obj), **_describe_write(obj)}
+
+
+def summarize_config_state(obj: JsonObject) -> JsonObject:
+    """Return the part of the summary that needs neither the configuration nor the mapping tables."""
     status = get_object(obj, "status")
     ready = _assess_readiness(obj)
     return {
@@ -69,7 +74,7 @@ def summarize_config(obj: JsonObject) -> JsonObject:
         "driftPolicy": get_str(obj, "spec", "driftPolicy"),
         "phase": get_str(status, "phase", default="Pending"),
         "grant": _get_current_grant(obj),
-        **_describe_write(obj),
+        "differences": list(get_objects(status, "drift", "entries")),
         "differenceCount": get_int(status, "drift", "total"),
         "conditions": list(get_objects(status, "conditions")),
     }

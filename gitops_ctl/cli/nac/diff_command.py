@@ -10,9 +10,11 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.nac.diff_output import print_diffs, write_diffs
 from gitops_ctl.cli.nac.revisions import load_commit, load_work_tree
+from gitops_ctl.cli.nac.stale import StaleDirectory, find_stale_in_checkout, find_stale_in_commit
 from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import NotFound
+from gitops_ctl.documents.files.worktree import find_repository_root, is_root
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
 from gitops_ctl.iosxe.explain.text import DiffForm
@@ -35,37 +37,46 @@ _Item = TypeVar("_Item", DeviceSpec, DeviceDiff)
 @click.option(
     "-o",
     "--output",
-    type=click.Choice(["yang", "json", "yaml", "name"]),
-    help="Output format. Default: the keys of the data.",
+    type=click.Choice(["cli", "yang", "json", "yaml", "name"]),
+    help="IOS commands, YANG paths, or a format for scripts. Default: the keys of the data.",
 )
 def command(device: str | None, observed: bool, no_fold: bool, output: str | None, **options: Any) -> int:
     """Show what changes on each device between two revisions, or what differs on the devices now.
 
-    Raw data in the working tree is resolved first, so an edit shows before `nac resolve` has written it.
-    Exit code 0: no difference; 2: differences; 1: something could not be compared.
+    Raw data in the working tree is resolved first, so an edit shows before `nac resolve` has written it. For a change
+    that turns on enforcing, the cluster is asked what differs on the device.
+    Exit code 0: no difference; 2: differences, or stale resolved files; 1: something could not be compared.
     """
     target = ClusterTarget(options["kubeconfig"], options["context"], options["namespace"])
-    if observed and (options["old"] or options["new"]):
+    directory, old, new = options["directory"], options["old"], options["new"]
+    if observed and (old or new):
         raise click.UsageError("--observed cannot be combined with --from and --to")
-    if not observed and (target.kubeconfig or target.context):
-        raise click.UsageError("--kubeconfig and --context need --observed")
     if observed:
         from gitops_ctl.cli.nac.observed import fetch_observations  # noqa: PLC0415
 
-        objects = run_async(fetch_observations(target, options["directory"]))
-        selected = _select(objects, device, target.namespace, where="the cluster")
-        diffs = [diff for diff in selected if not diff.is_empty]
+        objects = run_async(fetch_observations(target, directory))
+        diffs = [diff for diff in _select(objects, device, target.namespace, where="the cluster") if not diff.is_empty]
     else:
-        diffs = compare_revisions(
-            options["directory"], options["old"], options["new"], device=device, namespace=target.namespace
-        )
+        diffs = compare_revisions(directory, old, new, device=device, namespace=target.namespace)
+    if any(diff.enforced for diff in diffs):
+        from gitops_ctl.cli.nac.observed import preview_enforcing  # noqa: PLC0415
+
+        diffs = preview_enforcing(diffs, target)
+    stale = _find_stale(directory, new)
     if output in ("json", "yaml", "name"):
-        write_diffs(diffs, form=OutputFormat(output))
+        write_diffs(diffs, form=OutputFormat(output), stale=stale)
     else:
-        print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold)
-    if any(diff.error for diff in diffs):
+        print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold, stale=stale)
+    if any(diff.error for diff in diffs) or any(item.error for item in stale):
         return 1
-    return EXIT_DIFFERENT if diffs else 0
+    return EXIT_DIFFERENT if diffs or stale else 0
+
+
+def _find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:
+    if revision:
+        return find_stale_in_commit(directory, revision)
+    root = find_repository_root(directory)
+    return find_stale_in_checkout(root) if is_root(root) else []
 
 
 def compare_revisions(

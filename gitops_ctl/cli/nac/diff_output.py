@@ -2,30 +2,42 @@
 
 from collections.abc import Sequence
 
+from gitops_ctl.cli.nac.stale import StaleDirectory
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.iosxe.explain.commands import RENDERING_NOTE
 from gitops_ctl.iosxe.explain.data_diff import format_data_json
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
 from gitops_ctl.iosxe.explain.text import DiffForm, fold_diffs, format_diff, name_devices
 
 
-def print_diffs(diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True) -> None:
+def print_diffs(
+    diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True, stale: Sequence[StaleDirectory] = ()
+) -> None:
     """Print each device's lines and a summary. With `fold`, devices that share a change are listed together."""
     named = zip(name_devices(diffs), diffs, strict=True)
     groups = fold_diffs(diffs, form) if fold else [([name], format_diff(diff, form)) for name, diff in named]
+    if form == "cli" and groups:
+        echo(f"! {RENDERING_NOTE}", "")
     for devices, lines in groups:
         echo(f"{', '.join(devices)}:", *(f"  {line}" for line in lines), "")
     failed = sum(bool(diff.error) for diff in diffs)
     count = len(diffs) - failed
-    parts = ["1 device differs" if count == 1 else f"{count or 'No'} devices differ"] if count or not failed else []
+    parts = (
+        ["1 device differs" if count == 1 else f"{count or 'No'} devices differ"]
+        if count or not (failed or stale)
+        else []
+    )
     if failed:
         parts.append(f"{failed} {'device' if failed == 1 else 'devices'} could not be compared")
-    echo(f"{'; '.join(parts)}.")
+    echo(*([f"{'; '.join(parts)}."] if parts else []), *(f"! {directory.message}" for directory in stale))
 
 
-def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat) -> None:
+def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat, stale: Sequence[StaleDirectory] = ()) -> None:
     """Write the differences for a script."""
-    data: JsonObject = {"devices": [_diff_to_json(diff) for diff in diffs]}
+    data: JsonObject = {"devices": [_diff_to_json(diff) for diff in diffs], "stale": [item.to_json() for item in stale]}
+    if form is OutputFormat.NAME:
+        echo(*(directory.message for directory in stale), err=True)
     write_result(CommandResult("NacDiff", data, Table((), ()), tuple(name_devices(diffs))), form=form)
 
 
@@ -47,6 +59,6 @@ def _diff_to_json(diff: DeviceDiff) -> JsonObject:
         "device": diff.device,
         "notes": list(diff.notes),
         "changes": changes,
-        "data": format_data_json(diff.data.changes),
+        "data": format_data_json(diff.data_changes),
         "error": diff.error,
     }

@@ -2,9 +2,10 @@
 
 import difflib
 import json
+import re
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 import click
 
@@ -16,6 +17,8 @@ from gitops_ctl.iosxe.validation.secrets import find_secret_leaves
 from gitops_ctl.nac.model import Node, ResolvedDevice
 from gitops_ctl.nac.secrets import describe_secrets, find_secret_key
 
+_KEY_STEP: Final = re.compile(r"\[([^\]]*)\]|([^.\[\]]+)")
+
 
 @click.command("explain")
 @path_argument
@@ -25,8 +28,8 @@ from gitops_ctl.nac.secrets import describe_secrets, find_secret_key
 def command(path: Path, pointer: str, device: str, output: str | None) -> None:
     """Show the file, line and layer that produced a value, and what it overrode.
 
-    POINTER is a JSON pointer into the device's configuration, such as /vlan/vlans/0/name. A step such as id=10 selects
-    a list item by a field. For a mapping or a list, every value below it is explained.
+    POINTER is a key as `nac diff` shows it, such as vlan.vlans[id=10].name, or a JSON pointer into the device's
+    configuration, such as /vlan/vlans/0/name. For a mapping or a list, every value below it is explained.
     """
     resolved = select_device(load_project(path, validate=False), device)
     checkout = find_checkout(path)
@@ -47,12 +50,9 @@ def command(path: Path, pointer: str, device: str, output: str | None) -> None:
 
 def _find_node(device: ResolvedDevice, pointer: str) -> tuple[str, Node]:
     node, current_pointer = device.tree, ""
-    # /vlan/vlans/0 is the standard form; vlan.vlans[0] is what people type too.
-    steps = (
-        parse_pointer("/" + pointer.strip("/"))
-        if "/" in pointer
-        else pointer.replace("[", ".").replace("]", "").split(".")
-    )
+    # /vlan/vlans/0 is the standard form; vlan.vlans[id=10] is how a diff names it.
+    is_pointer = "/" in pointer.partition("[")[0]
+    steps = parse_pointer("/" + pointer.strip("/")) if is_pointer else [a or b for a, b in _KEY_STEP.findall(pointer)]
     for written in filter(None, steps):
         step = _select_item(node, written)
         child = node.find_child(step)
@@ -64,10 +64,10 @@ def _find_node(device: ResolvedDevice, pointer: str) -> tuple[str, Node]:
 
 
 def _select_item(node: Node, step: str) -> str:
-    key, equals, expected = step.partition("=")
-    if equals and type(node.value) is list:
+    fields = [field.partition("=") for field in step.split(",")]
+    if "=" in step and type(node.value) is list:
         for index, item in enumerate(node.value):
-            if (child := item.find_child(key)) is not None and str(child.value) == expected:
+            if all((child := item.find_child(key)) is not None and str(child.value) == text for key, _, text in fields):
                 return str(index)
     return step
 

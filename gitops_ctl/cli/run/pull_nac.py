@@ -1,13 +1,14 @@
 """Add raw Network as Code data and IOSXEConfigs to the pull request check."""
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection
+from datetime import datetime
 
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.nac_data import RESOLVED_KINDS
 from gitops_ctl.documents.rules.tree_rules import register_tree_rule
 from gitops_ctl.iosxe.validation.documents import IOSXE_CONFIG
-from gitops_ctl.source.checks.previews import register_device_comparison
+from gitops_ctl.source.checks.previews import DeviceComparison, LiveConfigs, register_device_comparison
 
 
 def register() -> None:
@@ -35,13 +36,18 @@ def _check_raw_data(documents: DocumentSet, paths: Collection[str], read: Callab
     return [problem for report in reports for problem in report.problems]
 
 
-def _compare_devices(base: DocumentSet, head: DocumentSet) -> Iterable[tuple[Sequence[str], Sequence[str]]]:
+def _compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> DeviceComparison:
     if not _has_configs(base) and not _has_configs(head):
-        return ()
+        return DeviceComparison()
     from gitops_ctl.iosxe.explain.device_diff import compare_fleets  # noqa: PLC0415
     from gitops_ctl.iosxe.explain.device_spec import read_device_specs  # noqa: PLC0415
+    from gitops_ctl.iosxe.explain.enforcing import add_comparison  # noqa: PLC0415
     from gitops_ctl.iosxe.explain.text import fold_diffs  # noqa: PLC0415
 
     # A document that cannot be read removes nothing: its object is held.
     before = [spec for spec in read_device_specs(base) if spec.id not in head.held and spec.file not in head.unreadable]
-    return fold_diffs(compare_fleets(before, read_device_specs(head)))
+    diffs = [
+        add_comparison(diff, live[diff.namespace, diff.name], now=now) if (diff.namespace, diff.name) in live else diff
+        for diff in compare_fleets(before, read_device_specs(head))
+    ]
+    return DeviceComparison(fold_diffs(diffs), [(diff.namespace, diff.name) for diff in diffs if diff.enforced])

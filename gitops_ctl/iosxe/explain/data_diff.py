@@ -103,6 +103,24 @@ def format_text(text: str) -> str:
     return text if text == REDACTED or (is_plain and text[:1] not in ("", '"', "[", "{")) else quote_text(text)
 
 
+def chain_changes(first: Sequence[DataChange], second: Sequence[DataChange]) -> list[DataChange]:
+    """Return the result of two steps. What the second one undoes is left out."""
+    earlier = {change.steps: change for change in first if change.operation != "move"}
+    later = {change.steps for change in second if change.operation != "move"}
+    result = [change for change in first if change.steps not in later]
+    for change in second:
+        before = earlier.get(change.steps)
+        if before is None or change.operation == "move":
+            result.append(change)
+        elif before.operation == "create":
+            result += [replace(before, new=change.new)] * (change.operation != "remove")
+        elif change.operation == "remove":
+            result.append(replace(change, old=before.old))
+        elif before.old != change.new or change.note:
+            result.append(replace(change, operation="update", old=before.old, entry=()))
+    return result
+
+
 def fold_entries(changes: Sequence[DataChange]) -> list[DataChange]:
     """Make one change of each list entry that is added or removed. The entries of its own lists stay separate."""
     groups: dict[object, list[DataChange]] = {}
@@ -112,7 +130,8 @@ def fold_entries(changes: Sequence[DataChange]) -> list[DataChange]:
 
 
 def _join_values(group: Sequence[DataChange]) -> DataChange:
-    first, *values = group
+    first = replace(group[0], steps=group[0].entry or group[0].steps, old="", new="")
+    values = [change for change in group if change.steps != first.steps]
     if not values or (len(values) == 1 and first.operation == "create"):
         return group[-1]
     text = _format_mapping((value.steps[len(first.steps) :], value.new or value.old or "{}") for value in values)

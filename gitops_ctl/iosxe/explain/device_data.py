@@ -17,6 +17,8 @@ Trail: TypeAlias = tuple[ConfigNode, ...]
 """The nodes of a path, without their children."""
 
 _INTERFACES: Final = ("interface",)
+_OWNERS: Final = {("vlan", "configuration-entry"): "vlan-list", ("ntp", "trusted-key"): "authentication-key"}
+"""Lists that the data has in the entries of a sibling list with the same key."""
 
 
 @lru_cache(maxsize=4096)
@@ -103,6 +105,9 @@ def list_path_keys(path: str, value: str, profile: Profile) -> tuple[DataKey, ..
         return ()
     root = ConfigNode(load_facts(profile))
     keep_interfaces(root, [trail])
+    if trail[1:] and (owner := _OWNERS.get((trail[0].node_id[0], trail[1].node_id[0]))):
+        schema = trail[0].schema.children[owner]
+        set_node(root, (trail[0], ConfigNode(schema, build_node_id(owner, schema, trail[1].keys), trail[1].keys)), "")
     set_node(root, trail, value)
     try:
         tree = build_data_tree(read_data(root, find_table_keys(trail)))

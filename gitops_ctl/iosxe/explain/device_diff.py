@@ -1,11 +1,11 @@
 """Compares the device configurations of two revisions. No result holds a secret or CLI text."""
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Final
 
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.iosxe.explain.data_diff import DataChange, DataDiff, diff_data
+from gitops_ctl.iosxe.explain.data_diff import DataChange, DataDiff, chain_changes, diff_data
 from gitops_ctl.iosxe.explain.data_tree import build_data_tree
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
 from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
@@ -13,6 +13,9 @@ from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import DesiredConfig
 from gitops_ctl.iosxe.plan.diff import Change, diff_trees
 
+UNKNOWN_WRITE_NOTE: Final = (
+    "this also writes whatever differs on the device, which is not known offline; see `gitops-ctl nac diff --observed`"
+)
 _NOTHING: Final = read_device_spec({})
 _POLICY_EFFECTS: Final = {
     "revert": "the configuration is written to the device",
@@ -36,6 +39,8 @@ class DeviceDiff:
         changes: the YANG leaves that differ.
         error: why the configurations cannot be compared; `changes` is then empty.
         data: the same changes in the keys of the data.
+        enforced: if the change turns on enforcing, the content digests of the specs before and after it.
+        pending: what differed on the device before, which that also writes; see `enforcing.add_comparison`.
     """
 
     namespace: str
@@ -45,6 +50,13 @@ class DeviceDiff:
     changes: tuple[Change, ...] = ()
     error: str = ""
     data: DataDiff = field(default_factory=DataDiff)
+    enforced: tuple[str, ...] = ()
+    pending: "DeviceDiff | None" = None
+
+    @property
+    def data_changes(self) -> Sequence[DataChange]:
+        """The changes in the keys of the data, with the pending ones."""
+        return chain_changes(self.pending.data.changes, self.data.changes) if self.pending else self.data.changes
 
     @property
     def is_empty(self) -> bool:
@@ -86,16 +98,18 @@ def compare_specs(old: DeviceSpec | None, new: DeviceSpec | None) -> DeviceDiff:
     names = spec.id.namespace, spec.id.name, spec.device
     if new is None:
         return DeviceDiff(*names, ("the IOSXEConfig is removed; the device keeps its configuration",))
-    notes = (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new))
+    diff = DeviceDiff(*names, (*_describe_settings(old, new), *_describe_cli(old or _NOTHING, new)))
+    # Of a new object, everything is listed anyway.
+    if old is not None and new.settings["driftPolicy"] == "revert" != old.settings["driftPolicy"]:
+        diff = replace(diff, notes=(*diff.notes, UNKNOWN_WRITE_NOTE), enforced=(old.content_digest, new.content_digest))
+    old = old or _NOTHING
     try:
-        trees = _render_both(old or _NOTHING, new)
+        trees = _render_both(old, new)
     except InvalidConfiguration as error:
-        return DeviceDiff(*names, notes, error=error.message)
+        return replace(diff, error=error.message)
     if trees is None or not (changes := diff_trees(*trees)):
-        return DeviceDiff(*names, notes)
-    return DeviceDiff(
-        *names, notes, changes, data=_describe_data(old or _NOTHING, new, changes, diff_trees(*trees[::-1]))
-    )
+        return diff
+    return replace(diff, changes=changes, data=_describe_data(old, new, changes, diff_trees(*reversed(trees))))
 
 
 def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], undone: Sequence[Change]) -> DataDiff:
@@ -115,18 +129,12 @@ def _describe_data(old: DeviceSpec, new: DeviceSpec, changes: Sequence[Change], 
     return DataDiff(before, after, tuple(found))
 
 
-def compare_configurations(old: DeviceSpec, new: DeviceSpec) -> tuple[Change, ...]:
-    """Return the leaves that differ. A secret from a Secret differs if it comes from another Secret or key.
+def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
+    """Return None if the two cannot differ. A secret from a Secret differs if it comes from another Secret or key.
 
     Raises:
         InvalidConfiguration: one of the two cannot be mapped.
     """
-    trees = _render_both(old, new)
-    return diff_trees(*trees) if trees else ()
-
-
-def _render_both(old: DeviceSpec, new: DeviceSpec) -> list[DesiredConfig] | None:
-    """Return None if the two cannot differ."""
     # Compared as JSON, because for Python `true` equals 1.
     is_same = old.secrets == new.secrets and canonical_json(old.configuration) == canonical_json(new.configuration)
     if is_same and old.profile == new.profile:

@@ -10,6 +10,7 @@ from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_MASS_REMOVAL,
     CONFIG_GROUP,
 )
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.document_set import DocumentSet
@@ -50,6 +51,13 @@ class DeviceSpec:
     @property
     def name(self) -> str:
         return self.id.name
+
+    @property
+    def content_digest(self) -> str:
+        """Identifies what a comparison with the device depends on."""
+        return digest(
+            [self.device, self.configuration, dict(self.secrets), [list(block) for block in self.cli.items()]]
+        )
 
 
 def read_device_spec(obj: JsonObject, *, file: str = "") -> DeviceSpec:

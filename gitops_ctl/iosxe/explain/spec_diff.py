@@ -7,22 +7,22 @@ from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.documents.pointer import format_pointer
-from gitops_ctl.iosxe.explain.device_diff import compare_configurations
+from gitops_ctl.iosxe.explain.data_diff import fold_entries
+from gitops_ctl.iosxe.explain.device_diff import compare_specs
 from gitops_ctl.iosxe.explain.device_spec import read_device_spec
-from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration
 
 _INLINE: Final = "/spec/source/inline"
 
 
 def list_spec_differences(live: JsonObject, desired: JsonObject) -> Iterator[tuple[str, JsonValue, JsonValue]]:
-    """Yield (path, old, new). Below `source.inline` it is a YANG path; unmappable data is redacted."""
+    """Yield (path, old, new). Below `source.inline` it is a key of the data; unmappable data is redacted."""
     old, new = read_device_spec(live), read_device_spec(desired)
     if canonical_json(old.configuration) != canonical_json(new.configuration):
-        try:
-            changes = compare_configurations(old, new)
-        except InvalidConfiguration:
-            changes = ()
-        yield from ((_INLINE + change.path, change.observed or None, change.desired or None) for change in changes)
+        changes = fold_entries(compare_specs(old, new).data.changes)
+        for change in changes:
+            before = None if change.operation == "create" else change.old or "present"
+            after = None if change.operation == "remove" else change.new or change.note or "present"
+            yield f"{_INLINE}/{change.key}", before, after
         if not changes:
             yield _INLINE, REDACTED, REDACTED
     for name in {**old.cli, **new.cli}:

@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Literal, TypeAlias
 
+from gitops_ctl.iosxe.explain.commands import format_commands
 from gitops_ctl.iosxe.explain.data_diff import format_data_changes
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
 from gitops_ctl.iosxe.plan.diff import Change
 
-DiffForm: TypeAlias = Literal["data", "yang"]
+DiffForm: TypeAlias = Literal["data", "yang", "cli"]
 
 
 def format_yang_change(change: Change) -> str:
@@ -40,13 +41,26 @@ def _format_value(value: str) -> str:
 def format_diff(diff: DeviceDiff, form: DiffForm = "data") -> list[str]:
     """Return the lines of one device. Notes start with `!` and come first, so that no limit cuts them off."""
     notes = [*diff.notes, f"not compared: {diff.error}"] if diff.error else diff.notes
-    lines = map(format_yang_change, diff.changes) if form == "yang" else format_data_changes(diff.data.changes)
+    if form == "yang":
+        lines = [
+            format_yang_change(change) for change in (*(diff.pending.changes if diff.pending else ()), *diff.changes)
+        ]
+    elif form == "cli":
+        lines = [*(format_commands(diff.pending.data) if diff.pending else ()), *format_commands(diff.data)]
+    else:
+        lines = format_data_changes(diff.data_changes)
     return [*(f"! {' '.join(note.split())}" for note in notes), *lines]
 
 
 def fold_diffs(diffs: Sequence[DeviceDiff], form: DiffForm = "data") -> list[tuple[list[str], list[str]]]:
     """Return (devices, lines) with each line in one group only. Groups with notes come first, then larger ones."""
     names = name_devices(diffs)
+    if form == "cli":
+        # A command has its meaning from the lines above it, so only equal results are folded.
+        devices: dict[tuple[str, ...], list[str]] = {}
+        for name, diff in zip(names, diffs, strict=True):
+            devices.setdefault(tuple(format_diff(diff, form)), []).append(name)
+        return [(group, list(lines)) for lines, group in devices.items()]
     devices_by_line: dict[tuple[str, int], list[int]] = {}
     for position, diff in enumerate(diffs):
         # Entries with a redacted key give equal lines, which must not merge.

@@ -4,7 +4,7 @@
 
 * The check runs on the merge result, or on the head itself if the merge conflicts.
 
-* Only diagnostics that the base does not have are reported. Previews are shown only for trusted heads.
+* Only diagnostics that the base does not have are reported, and stale resolved files. Previews are shown only for trusted heads.
 
 * It runs in a sandboxed child process and never contacts a cluster.
 """
@@ -49,7 +49,7 @@ from gitops_ctl.source.checks.model import (
     build_error_report,
     summarize_diagnostics,
 )
-from gitops_ctl.source.checks.previews import build_plans, list_device_changes
+from gitops_ctl.source.checks.previews import DeviceComparison, build_plans, compare_devices, limit_device_changes
 from gitops_ctl.source.checks.required_approvals import IncomingCommits, list_requirements, verify_incoming
 from gitops_ctl.source.checks.review_forecast import forecast_reviews
 from gitops_ctl.trust.chain import RangeRequest, Root
@@ -125,7 +125,7 @@ class _Check:
         touched = [*_list_touched(base, head), *rendered] if trusted else []
         plans = build_plans(touched, base, head, now=request.now)
         devices = tuple(sorted(_find_devices(touched, base, head) | plans.devices))
-        device_changes, device_change_count = list_device_changes(base, head) if touched else ((), 0)
+        compared = compare_devices(base, head, request.live, request.now) if touched else DeviceComparison()
         report = PullReport(
             findings=findings,
             errors=errors,
@@ -138,8 +138,9 @@ class _Check:
             device_count=len(devices),
             plans=plans.shown,
             plan_count=plans.count,
-            device_changes=device_changes,
-            device_change_count=device_change_count,
+            device_changes=limit_device_changes(compared.groups),
+            device_change_count=len(compared.groups),
+            enforced=tuple(compared.enforced),
         )
         return self._add_trust(report, incoming, merged=merged, changed=changed, policy=policy)
 

@@ -6,14 +6,14 @@ The child has processed untrusted input, so its report is treated as size-limite
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, InternalError
 from gitops_ctl.documents.diagnostic import Diagnostic
-from gitops_ctl.source.checks.previews import DeviceChanges, PullPlan
+from gitops_ctl.source.checks.previews import DeviceChanges, LiveConfigs, PullPlan
 from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
 MAX_DIAGNOSTICS: Final = 50
@@ -40,6 +40,7 @@ class CheckRequest:
         opened_by: the account that opened the pull request, as `login#id`.
         reviews: the stored evidence, which tells who introduced a value of the base.
         programs, remotes: the manager's renderers by name, and its directory of remote inputs.
+        live_configs: the namespace, name and cluster's object for each of `PullReport.enforced` of an earlier run.
     """
 
     repository: str
@@ -60,6 +61,11 @@ class CheckRequest:
     reviews: tuple[ReviewEvidence, ...] = ()
     programs: Mapping[str, str] = field(default_factory=dict)
     remotes: str = ""
+    live_configs: tuple[tuple[str, str, dict[str, Any] | None], ...] = ()
+
+    @property
+    def live(self) -> LiveConfigs:
+        return {(namespace, name): obj for namespace, name, obj in self.live_configs}
 
 
 @dataclass(frozen=True, slots=True)
@@ -149,6 +155,7 @@ class PullReport:
         recovered_by: the person who signed the recovery that the head starts with, if it does.
         adopted: the number of commits that the forge signed and that the reviewers of a merge would adopt.
         forecast: set if the policy lets reviewers adopt the whole pull request.
+        enforced: the namespace and name of the IOSXEConfigs that the merge starts to enforce.
     """
 
     findings: tuple[PullDiagnostic, ...] = ()
@@ -174,6 +181,7 @@ class PullReport:
     recovered_by: str = ""
     adopted: int = 0
     forecast: ReviewForecast | None = None
+    enforced: tuple[tuple[str, str], ...] = ()
 
 
 def summarize_diagnostics(diagnostics: Iterable[Diagnostic]) -> tuple[tuple[PullDiagnostic, ...], int, int]:

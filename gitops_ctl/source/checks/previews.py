@@ -4,7 +4,7 @@ Domains register a preview function for each kind that has a plan. Previews use 
 functions as `gitops-ctl plan`, and are shown only for trusted heads.
 """
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Final, TypeAlias
@@ -21,7 +21,8 @@ _MAX_LINE: Final = 500
 MAX_DEVICE_GROUPS: Final = 30
 MAX_GROUP_DEVICES: Final = 20
 MAX_GROUP_LINES: Final = 60
-_MAX_DEVICE_LINE: Final = 300
+MAX_ENFORCED: Final = 200
+_MAX_DEVICE_LINE: Final = 400
 _DEVICE_CHARACTERS: Final = 35_000
 
 
@@ -56,14 +57,25 @@ class DeviceChanges:
     line_count: int
 
 
+@dataclass(frozen=True, slots=True)
+class DeviceComparison:
+    """(devices, lines) groups, most important first, and the IOSXEConfigs whose status would add to them."""
+
+    groups: Sequence[tuple[Sequence[str], Sequence[str]]] = ()
+    enforced: Sequence[tuple[str, str]] = ()
+
+
+LiveConfigs: TypeAlias = Mapping[tuple[str, str], JsonObject | None]
+"""The IOSXEConfigs that were looked up in the cluster, by the namespace and name of their documents."""
+
 PreviewPlan: TypeAlias = Callable[[JsonObject, tuple[JsonObject, ...], datetime], PlanPreview]
 """Previews an object's plan from it, all documents and the time. Raises GitopsError on failure."""
 
 ComparePlans: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[PullPlan]]
 """Returns, from the base and merged documents, the plans of objects that change indirectly."""
 
-CompareDevices: TypeAlias = Callable[[DocumentSet, DocumentSet], Iterable[tuple[Sequence[str], Sequence[str]]]]
-"""Returns (devices, lines) groups from the base and merged documents, most important first."""
+CompareDevices: TypeAlias = Callable[[DocumentSet, DocumentSet, LiveConfigs, datetime], DeviceComparison]
+"""Compares the devices of the base and merged documents at a time."""
 
 _DEVICE_COMPARISONS: Final[dict[str, CompareDevices]] = {}
 _PREVIEWERS: Final[dict[GroupKind, PreviewPlan]] = {}
@@ -80,9 +92,15 @@ def register_device_comparison(name: str, compare: CompareDevices) -> None:
     _DEVICE_COMPARISONS[name] = compare
 
 
-def list_device_changes(base: DocumentSet, head: DocumentSet) -> tuple[tuple[DeviceChanges, ...], int]:
-    """Return the groups of changes that fit into a comment, and the number of all groups."""
-    groups = [group for compare in _DEVICE_COMPARISONS.values() for group in compare(base, head)]
+def compare_devices(base: DocumentSet, head: DocumentSet, live: LiveConfigs, now: datetime) -> DeviceComparison:
+    """Return the results of all registered comparisons as one."""
+    results = [compare(base, head, live, now) for compare in _DEVICE_COMPARISONS.values()]
+    groups = [group for result in results for group in result.groups]
+    return DeviceComparison(groups, [name for result in results for name in result.enforced][:MAX_ENFORCED])
+
+
+def limit_device_changes(groups: Sequence[tuple[Sequence[str], Sequence[str]]]) -> tuple[DeviceChanges, ...]:
+    """Return the groups of changes that fit into a comment."""
     shown: list[DeviceChanges] = []
     remaining = _DEVICE_CHARACTERS
     for devices, lines in groups[:MAX_DEVICE_GROUPS]:
@@ -92,7 +110,7 @@ def list_device_changes(base: DocumentSet, head: DocumentSet) -> tuple[tuple[Dev
         if remaining < 0 and shown:
             break
         shown.append(DeviceChanges(names, len(devices), kept, len(lines)))
-    return tuple(shown), len(groups)
+    return tuple(shown)
 
 
 def register_plan(group_kind: GroupKind, preview: PreviewPlan) -> None:

@@ -36,6 +36,7 @@ from gitops_ctl.git.url import parse_url
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.source.checks.fetch_head import HeadRequest, fetch_head
+from gitops_ctl.source.checks.live_configs import check_with_live_configs
 from gitops_ctl.source.checks.messages import CONTEXT, MARKER, build_check_status, format_comment
 from gitops_ctl.source.checks.model import CheckRequest, PullReport, build_error_report
 from gitops_ctl.source.restore import parse_first_seen, parse_inspected_evidence
@@ -300,7 +301,8 @@ class PullRequestPublisher:
             head=pr.head.sha,
         )
         async with fetch_head(head, git=self._deps.git, clones=self._deps.clones) as repository:
-            return await self._deps.checker.check(self._build_check_request(pr, repository=str(repository)))
+            request = self._build_check_request(pr, repository=str(repository))
+            return await check_with_live_configs(self._deps.checker.check, request, self._deps.client)
 
     def _build_check_request(self, pr: PullRequest, *, repository: str) -> CheckRequest:
         spec, metadata = self._source.spec, self._source.metadata

@@ -29,6 +29,7 @@ CHANGES = {
     "new entry": ("vlan: {vlans: [{id: 9}]}", "vlan: {vlans: [{id: 9}, {id: 30, name: a}]}", ["+ vlan.vlans[id=30].name: a"]),
     "removed entry": ("vlan: {vlans: [{id: 9}, {id: 30, name: a}]}", "vlan: {vlans: [{id: 9}]}", ["- vlan.vlans[id=30]: {name: a}"]),
     "bare entry": ("vlan: {vlans: [{id: 9}, {id: 30}]}", "vlan: {vlans: [{id: 9}]}", ["- vlan.vlans[id=30]"]),
+    "other list": ("vlan: {vlans: [{id: 9, vni: 5000}]}", "vlan: {vlans: [{id: 9}]}", ["- vlan.vlans[id=9].vni: 5000"]),
     "last of its key": ("system: {hostname: a}", "{}", ["- system.hostname: a"]),
     "rule": (acl(LAST), acl(f"{{sequence: 10, action: permit, {ANY}}}", LAST), [f"+ {RULE}: {{action: permit, {ANY}}}"]),
     "key without a leaf": (
