@@ -5,13 +5,13 @@ ServiceAccount a permission: the required RBAC objects are printed for an admini
 """
 
 from base64 import b64encode
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 from gitops_ctl.api.names import API_VERSION, GROUP, POLICY_PATH, RBAC_GROUP, SYSTEM_NAMESPACE
 from gitops_ctl.core.errors import Conflict, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.retry import ConflictRetry, retry_on_conflict
@@ -185,14 +185,17 @@ class PlannedChange:
         return [head, *(f"          {line}" for line in format_differences(self.changes))]
 
 
-def with_image(obj: JsonObject, image: str) -> JsonObject:
-    """Set the image if `obj` is the manager's Deployment, and return other objects unchanged."""
+def with_image(obj: JsonObject, image: str, *, more_arguments: Sequence[str] = ()) -> JsonObject:
+    """Set the image, and add arguments, if `obj` is the manager's Deployment. Return other objects unchanged."""
     if get_str(obj, "kind") != "Deployment":
         return obj
     spec = get_object(obj, "spec")
     template = get_object(spec, "template")
     pod = get_object(template, "spec")
-    containers: list[JsonValue] = [{**item, "image": image} for item in get_objects(pod, "containers")]
+    containers: list[JsonValue] = [
+        {**item, "image": image, **({"args": [*get_list(item, "args"), *more_arguments]} if more_arguments else {})}
+        for item in get_objects(pod, "containers")
+    ]
     return {**obj, "spec": {**spec, "template": {**template, "spec": {**pod, "containers": containers}}}}
 
 

@@ -59,6 +59,10 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "gitops_ctl.cli.commands.notify_test:notify_test",
         "Send a test message to notification endpoints.",
     ),
+    "onboard": (
+        "gitops_ctl.cli.onboard.command:onboard",
+        "Read existing switches into a repository, and compare them with it.",
+    ),
     "plan": (
         "gitops_ctl.cli.scheduling.plan_command:plan",
         "Preview a scheduling change or a software rollout.",

@@ -179,7 +179,7 @@ def echo(*lines: str, err: bool = False) -> None:
         click.echo(sanitize(line), err=err)  # noqa: TID251
 
 
-def confirm(question: str, *, hint: str) -> None:
+def confirm(question: str, *, hint: str, err: bool = False) -> None:
     """Ask the user, and abort unless they agree.
 
     Raises:
@@ -187,7 +187,7 @@ def confirm(question: str, *, hint: str) -> None:
     """
     if not sys.stdin.isatty():
         raise Refused("cannot ask for confirmation: stdin is not a terminal", code=ErrorCode.USAGE, hint=hint)
-    click.confirm(question, abort=True)
+    click.confirm(question, abort=True, err=err)
 
 
 def format_error(error: GitopsError, *, color: bool = False) -> str:

@@ -1,16 +1,19 @@
 """Render the initial trust policy for `gitops-ctl trust init`."""
 
 import re
+import textwrap
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Final
 
 import yaml
 
+from gitops_ctl.api.names import CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import JsonObject, get_list
 from gitops_ctl.git.git_cli import read_git_config
 from gitops_ctl.trust.policy.keys import KeyOwner, OwnerKind, TrustedKey
 from gitops_ctl.trust.signatures.openpgp import CertificateRefused, load_certificate, split_certificates
@@ -20,9 +23,22 @@ _KEY_LINE = re.compile(r"(ssh|ecdsa|sk)-\S+\s+AAAA")
 _HEADER = """\
 # Who may change what in this repository. Each commit is verified against the policy of its parent.
 # Give each person only the roles they need. Add a second policy-admin before you raise thresholds.
-# No rule grants these verbs yet: topology, plan, approve, activate, recover, control, endpoint, policy,
-# enforce, prune, cli, secret, unconfirmed, apps, mass-removal, management-change, install.
 """
+_FURTHER_VERBS = (
+    *("topology", "plan", "approve", "activate", "recover", "control", "endpoint", "policy", "enforce", "prune"),
+    *("cli", "secret", "unconfirmed", "apps", "mass-removal", "management-change", "install"),
+)
+_CONFIG_KIND = f"IOSXEConfig.{CONFIG_GROUP}"
+DEVICE_RULES: Final[tuple[JsonObject, ...]] = (
+    {
+        "kinds": [f"CiscoDevice.{CISCO_GROUP}"],
+        "verbs": ["topology", "unconfirmed", "endpoint"],
+        "roles": ["policy-admin"],
+    },
+    {"kinds": [_CONFIG_KIND], "verbs": ["enforce", "cli", "secret"], "roles": ["policy-admin"]},
+    {"kinds": [_CONFIG_KIND], "verbs": ["mass-removal", "management-change"], "roles": ["approver"]},
+)
+"""What configuring devices needs beyond the initial rules."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +110,9 @@ def _read_openpgp_keys(text: str, *, person: NamedKey) -> list[JsonObject]:
     return entries
 
 
-def render_initial_policy(people: Sequence[tuple[NamedKey, JsonObject]], *, policy_path: str) -> str:
+def render_initial_policy(
+    people: Sequence[tuple[NamedKey, JsonObject]], *, policy_path: str, more_rules: Sequence[JsonObject] = ()
+) -> str:
     """Render the policy. Keys with the same name belong to one person."""
     entries: dict[str, dict[str, object]] = {}
     for person, key in people:
@@ -116,9 +134,13 @@ def render_initial_policy(people: Sequence[tuple[NamedKey, JsonObject]], *, poli
             {"paths": ["**"], "verbs": ["consent"], "roles": ["approver"]},
             {"paths": ["**"], "verbs": ["edit", "delete"], "roles": ["author"]},
             {"verbs": ["merge"], "roles": ["merger"]},
+            *more_rules,
         ],
     }
-    return _HEADER + yaml.dump(document, Dumper=_NoAliasDumper, sort_keys=False, allow_unicode=True, width=4096)
+    granted = {verb for rule in more_rules for verb in get_list(rule, "verbs")}
+    note = f"No rule grants these verbs yet: {', '.join(verb for verb in _FURTHER_VERBS if verb not in granted)}."
+    header = _HEADER + textwrap.fill(note, 104, initial_indent="# ", subsequent_indent="# ", break_on_hyphens=False)
+    return f"{header}\n" + yaml.dump(document, Dumper=_NoAliasDumper, sort_keys=False, allow_unicode=True, width=4096)
 
 
 class _NoAliasDumper(yaml.SafeDumper):

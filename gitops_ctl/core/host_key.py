@@ -29,6 +29,8 @@ _ALGORITHMS: Final = {
 }
 """The signature algorithms allowed for each key type. SHA-1 is excluded."""
 
+KEY_TYPES: Final = tuple(_ALGORITHMS)
+
 _REVOKED: Final = "@revoked"
 _CERT_AUTHORITY: Final = "@cert-authority"
 _MAX_LENGTH: Final = 256 * 1024
@@ -49,8 +51,8 @@ class HostKey:
         return f"SHA256:{base64.b64encode(digest).decode().rstrip('=')}"
 
 
-def find_pinned_keys(known_hosts: str, *, host: str, port: int) -> tuple[HostKey, ...]:
-    """Return the keys pinned for an address, in file order. The result is never empty.
+def find_pinned_keys(known_hosts: str, *, host: str, port: int, required: bool = True) -> tuple[HostKey, ...]:
+    """Return the keys pinned for an address, in file order. Unless `required`, an address without an entry has none.
 
     Raises:
         TerminalError: HOST_KEYS_INVALID if a line cannot be parsed or no key matches the address.
@@ -75,7 +77,7 @@ def find_pinned_keys(known_hosts: str, *, host: str, port: int) -> tuple[HostKey
                 keys_by_name[name] += [entry.key] if entry.key not in keys_by_name[name] else []
     chosen = keys_by_name[bracketed] or keys_by_name[bare]
     pinned = tuple(key for key in chosen if key not in revoked)
-    if not pinned:
+    if not pinned and (required or chosen):
         address = bare if port == _DEFAULT_PORT else bracketed
         problem = "lists only revoked keys" if chosen else "has no entry"
         if unusable and not chosen:

@@ -95,6 +95,14 @@ def parse_ssh_endpoint(
     Raises:
         TerminalError: DEVICE_CREDENTIAL_INVALID or HOST_KEYS_INVALID.
     """
+    login = parse_login(data, name=name, username=username)
+    key = "known_hosts" if data.get("known_hosts") else "knownHosts"
+    known_hosts = _decode_value(data.get(key, b""), key=key, name=name)
+    return SshEndpoint(name, address, port, find_pinned_keys(known_hosts, host=address, port=port), login)
+
+
+def parse_login(data: Mapping[str, bytes], *, name: str, username: str = "") -> Login:
+    """Like `parse_ssh_endpoint`, for the login alone."""
     values = {key: _decode_value(value, key=key, name=name) for key, value in data.items() if key in _SECRET_KEYS}
     login = Login(
         username or values.get("username", "").strip(),
@@ -108,8 +116,7 @@ def parse_ssh_endpoint(
         raise _build_credential_error("the credential Secret must contain exactly one of password and privateKey", name)
     if login.private_key:
         load_private_key(login, name=name)
-    known_hosts = values.get("known_hosts") or values.get("knownHosts") or ""
-    return SshEndpoint(name, address, port, find_pinned_keys(known_hosts, host=address, port=port), login)
+    return login
 
 
 _SECRET_KEYS: Final = ("username", "password", "privateKey", "passphrase", "known_hosts", "knownHosts")

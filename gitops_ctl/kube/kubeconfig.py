@@ -76,6 +76,14 @@ def load_context_from_files(paths: Sequence[Path], *, context: str | None) -> Ku
     return _select_context(configs, context=context)
 
 
+def read_current_context(path: Path) -> str:
+    """Return the name of a file's current context; nothing for a file that cannot be loaded."""
+    try:
+        return str(_parse_kubeconfig(path.read_bytes(), loader=yaml.CSafeLoader).get("current-context") or "")
+    except Refused:
+        return ""
+
+
 def load_context_from_secret(data: bytes) -> KubeContext:
     """Load the current context from an untrusted kubeconfig, in bounded time and memory.
 

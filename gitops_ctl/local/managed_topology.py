@@ -40,14 +40,20 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
 
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
-    """Apply the device namespace, a volume in place of a storage class, and the chart's objects.
+    """Apply a volume in place of a storage class, and then what `apply_topology_objects` does."""
+    await force_apply(client, RestMapper(client), obj=_build_journal_volume(namespace), manager=PRODUCT_MANAGER)
+    await apply_topology_objects(client, namespace, create_fleet_policy=create_fleet_policy)
+
+
+async def apply_topology_objects(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
+    """Apply the device namespace and the chart's objects.
 
     Raises:
         GitopsError: the server rejects an object.
     """
     mapper = RestMapper(client)
     namespace_object: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
-    for obj in (namespace_object, _build_journal_volume(namespace), *load_topology_objects(namespace)):
+    for obj in (namespace_object, *load_topology_objects(namespace)):
         if get_str(obj, "metadata", "labels", COMPONENT) != COMPONENT_POLICY:
             await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
         elif create_fleet_policy:

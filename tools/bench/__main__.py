@@ -34,6 +34,7 @@ from tools.bench.figures import Report, table
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
+from tools.bench.onboarding import measure_onboarding
 from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
@@ -130,6 +131,10 @@ async def netconf_apply(report: Report, sizes: Sizes, directory: Path) -> None:
     await measure_apply(directory, report, sizes=[(sizes.of(200), 48), (sizes.of(2000), 48)], rounds=sizes.rounds)
 
 
+async def onboarding(report: Report, sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_onboarding, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
+
+
 async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
     async with start_environment(directory) as made:
         await measure_config_worker(report, made, devices=sizes.of(200))
@@ -176,6 +181,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "nac-resolve": network_as_code,
     "render": rendering,
     "netconf-apply": netconf_apply,
+    "onboard": onboarding,
     "config-worker": config_worker,
     "controller-report": controller_report,
     "many-syncs": many_syncs,

@@ -184,7 +184,7 @@ def _parse_options(options: Mapping[str, object], *, given: frozenset[str] = fro
         expect_commit=_get_option(options, "expect_commit"),
         expect_digest=_get_option(options, "expect_digest"),
         install=not options["no_install"],
-        image=_parse_image(options),
+        image=parse_image(_get_option(options, "image"), install=not options["no_install"]),
         confirmed=bool(options["yes"]),
         given=given,
         grant=bool(options.get("grant")),
@@ -192,9 +192,9 @@ def _parse_options(options: Mapping[str, object], *, given: frozenset[str] = fro
     )
 
 
-def _parse_image(options: Mapping[str, object]) -> str:
-    image = _get_option(options, "image")
-    if image and options["no_install"]:
+def parse_image(image: str, *, install: bool = True) -> str:
+    """Return the value of --image after validating it."""
+    if image and not install:
         raise Refused(
             "--image and --no-install are mutually exclusive", code=ErrorCode.USAGE, hint="pass only one of them"
         )
@@ -202,6 +202,11 @@ def _parse_image(options: Mapping[str, object]) -> str:
         hint = "use the form registry.example.net/gitops-ctl:TAG"
         raise Refused("--image is not a valid image reference", code=ErrorCode.USAGE, hint=hint)
     return image
+
+
+def parse_tenant(options: Mapping[str, object]) -> Tenant:
+    """Build the Tenant from options with the names of this command, for another command. The root is left empty."""
+    return _build_tenant(options, _build_secret_data(options))
 
 
 def _build_remote(options: Mapping[str, object], secret: Mapping[str, str]) -> RemoteBranch:
@@ -304,9 +309,9 @@ async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Ten
     objects = tuple(build_desired_objects(tenant, existing, given=settings.given))
     is_synced = has_sync(existing, given=settings.given)
     tenant = merge_existing_settings(tenant, existing, given=settings.given)
-    resources = list_resources(
-        root, path=tenant.path, target_namespace=get_str(existing.sync, "spec", "targetNamespace")
-    )
+    with ObjectStore.open(root.store) as store:
+        namespace = get_str(existing.sync, "spec", "targetNamespace")
+        resources = list_resources(store, root.commit.tree, path=tenant.path, target_namespace=namespace)
     if settings.grant and is_synced:
         objects = await _add_grant(client, settings, tenant=tenant, objects=objects, resources=resources)
     mapper = RestMapper(client)

@@ -55,20 +55,20 @@ def build_direct_endpoint(device: str, access: DirectAccess) -> SshEndpoint:
     data = _read_known_hosts(file, access.address, port, "`show ip ssh` on the device's console")
     jump_host = None
     if access.jump_host is not None:
-        user, address, jump_port = _split_jump_host(access.jump_host)
+        user, address, jump_port = split_jump_host(access.jump_host)
         jump_data = _read_known_hosts(file, address, jump_port, "the one on the jump host")
-        jump_data |= _read_login(
+        jump_data |= read_login(
             f"{user}@{address}", access.jump_private_key, JUMP_PASSWORD_VARIABLE, "--jump-private-key"
         )
         jump_data["username"] = os.fsencode(user)
         jump_host = parse_jump_host(jump_data, name=device, address=address, port=jump_port)
-    data |= _read_login(f"{access.username}@{access.address}", access.private_key, PASSWORD_VARIABLE, "--private-key")
+    data |= read_login(f"{access.username}@{access.address}", access.private_key, PASSWORD_VARIABLE, "--private-key")
     endpoint = parse_ssh_endpoint(data, name=device, address=access.address, port=port, username=access.username)
     return replace(endpoint, allow_sha1=access.allow_ssh_sha1, jump_host=jump_host)
 
 
-def _split_jump_host(text: str) -> tuple[str, str, int]:
-    """The error does not quote the text, in case it has a password."""
+def split_jump_host(text: str) -> tuple[str, str, int]:
+    """Return user, address and port. The error does not quote the text, in case it has a password."""
     user, _, server = text.rpartition("@")
     with suppress(ValueError):
         parts = urlsplit(f"//{server}")
@@ -92,8 +92,11 @@ def _read_known_hosts(file: Path, address: str, port: int, original: str) -> dic
     return {"known_hosts": content}
 
 
-def _read_login(account: str, private_key: Path | None, variable: str, key_option: str) -> dict[str, bytes]:
-    password = os.environ.get(variable, "")
+def read_login(
+    account: str, private_key: Path | None, variable: str, key_option: str, password: str = ""
+) -> dict[str, bytes]:
+    """Return the keys of a credential Secret for a login. Without `password` or `variable`, a terminal is asked."""
+    password = password or os.environ.get(variable, "")
     if private_key is not None:
         return {"privateKey": private_key.read_bytes(), "passphrase": os.fsencode(password)}
     if not password and not sys.stdin.isatty():

@@ -78,7 +78,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         hint = "name another file, or add --force"
         raise Refused("the file exists", code=ErrorCode.USAGE, subject=str(file), hint=hint)
     native, platform = _read_source(device, source)
-    profile = Profile(release or _find_release(native), source["platform"] or platform)
+    profile = Profile(release or find_release(native), source["platform"] or platform)
     imported = import_resolvable(parse_native(native, None, profile), profile, env_secrets=source["env_secrets"])
     text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
     if file is not None:
@@ -106,7 +106,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     )
 
 
-def _find_release(native: etree._Element | None) -> str:
+def find_release(native: etree._Element | None) -> str:
+    """Return the release that a configuration names, or an empty string."""
     version = "" if native is None else native.findtext("{*}version", "").strip()
     return version if re.fullmatch(patterns.RELEASE, version) else ""
 

@@ -7,7 +7,6 @@ import yaml
 from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.bootstrap.install import Tenant, build_sync
 from gitops_ctl.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
-from gitops_ctl.bootstrap.root_summary import RootSummary
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
@@ -17,10 +16,9 @@ from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.kube.resources import Resource
 
 
-def list_resources(root: RootSummary, *, path: str, target_namespace: str) -> Resources:
-    """Return the objects that the root commit declares, each with its resource."""
-    with ObjectStore.open(root.store) as store:
-        document_set = load_set(store, tree=root.commit.tree, path=path, cache=DocumentCache())
+def list_resources(store: ObjectStore, tree: str, *, path: str, target_namespace: str) -> Resources:
+    """Return the objects that the tree of a commit declares, each with its resource."""
+    document_set = load_set(store, tree=tree, path=path, cache=DocumentCache())
     catalog = SchemaCatalog(crds=(document for document in document_set.documents if is_crd(document)))
     resources = {}
     for document in document_set.documents:

@@ -58,22 +58,22 @@ class SshConnection:
             Unavailable: a connection failed or timed out.
             BlockedError: a host key does not match, a login was rejected, or SHA-1 is needed.
         """
-        connection = self._connect() if self._jump is None else self._jump.open_tunnel(self._endpoint)
-        if self._aborted.is_set():
-            # The caller stopped waiting while the name was being resolved.
-            raise self._build_unavailable("the connection attempt was aborted")
-        endpoint = self._endpoint
-        self._transport = transport = PinnedTransport(connection, endpoint.host_keys, allow_sha1=endpoint.allow_sha1)
-        transport.banner_timeout = transport.handshake_timeout = transport.auth_timeout = self._step_s
-        transport.channel_timeout = self._step_s
-        self._exchange_keys(transport)
-        self._verify_host_key(transport)
+        transport = self._start_transport()
+        if (key := self._get_host_key(transport)) not in self._endpoint.host_keys:
+            raise self._build_host_key_error(f"{key.type} {key.fingerprint}")
         transport.set_keepalive(_KEEPALIVE_S)
         self._log_in(transport)
         if self._jump is not None:
             # The jump host acknowledges TCP for a device that is gone.
             transport.require_answers(_KEEPALIVE_S, _SILENCE_S)
         return transport
+
+    def read_host_key(self) -> HostKey:
+        """Connect without logging in, and return the key that the server presents. Afterwards, call `abort`.
+
+        The endpoint's host keys only select the key types to ask for. A jump host is verified and logged in to.
+        """
+        return self._get_host_key(self._start_transport())
 
     def open_tunnel(self, target: SshEndpoint) -> paramiko.Channel:
         """Open this connection, and have its server connect to `target`. The server resolves the name."""
@@ -117,6 +117,18 @@ class SshConnection:
             return ""
         return f"the connection to {jump._peer} was lost"
 
+    def _start_transport(self) -> PinnedTransport:
+        connection = self._connect() if self._jump is None else self._jump.open_tunnel(self._endpoint)
+        if self._aborted.is_set():
+            # The caller stopped waiting while the name was being resolved.
+            raise self._build_unavailable("the connection attempt was aborted")
+        endpoint = self._endpoint
+        self._transport = transport = PinnedTransport(connection, endpoint.host_keys, allow_sha1=endpoint.allow_sha1)
+        transport.banner_timeout = transport.handshake_timeout = transport.auth_timeout = self._step_s
+        transport.channel_timeout = self._step_s
+        self._exchange_keys(transport)
+        return transport
+
     def _connect(self) -> socket.socket:
         endpoint = self._endpoint
         try:
@@ -145,15 +157,13 @@ class SshConnection:
                 f"no SSH on port {self._endpoint.port}: {self.describe_error(error)}"
             ) from error
 
-    def _verify_host_key(self, transport: PinnedTransport) -> None:
+    def _get_host_key(self, transport: PinnedTransport) -> HostKey:
         try:
             presented = transport.get_remote_server_key()
         except paramiko.SSHException as error:
             # paramiko's `start_client` returns silently on a timeout.
             raise self._build_unavailable(f"no SSH on port {self._endpoint.port} within {self._step_s:g} s") from error
-        key = HostKey(presented.get_name(), presented.asbytes())
-        if key not in self._endpoint.host_keys:
-            raise self._build_host_key_error(f"{key.type} {key.fingerprint}")
+        return HostKey(presented.get_name(), presented.asbytes())
 
     def _log_in(self, transport: PinnedTransport) -> None:
         try:

@@ -1,0 +1,1 @@
+"""`gitops-ctl onboard`: from names and addresses of switches to their first comparison with Git."""

@@ -1,0 +1,152 @@
+"""Gives each listed device a verified host key and a login. No password goes to a server whose key is not trusted."""
+
+import sys
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Final
+
+import click
+
+from gitops_ctl.cli.nac.device_access import JUMP_PASSWORD_VARIABLE, PASSWORD_VARIABLE, read_login, split_jump_host
+from gitops_ctl.cli.onboard.host_keys import KnownHosts, PinnedKeys, confirm_host_keys, scan_host_keys
+from gitops_ctl.cli.onboard.model import AccessOptions, OnboardedDevice, StoredSecrets
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.core.host_key import HostKey
+from gitops_ctl.core.json_value import get_bool, get_str
+from gitops_ctl.device.credentials import Login, SshEndpoint, parse_login
+from gitops_ctl.device.netconf.session import NetconfLimits
+from gitops_ctl.device.netconf.ssh import SshConnection
+from gitops_ctl.fleet.jump_host import get_jump_secret
+from gitops_ctl.local.progress import open_progress
+from gitops_ctl.nac.device import build_object_name
+
+_PARALLEL: Final = 32
+_PARALLEL_THROUGH_JUMP_HOST: Final = 8
+"""OpenSSH drops connections when more than ten logins are in progress."""
+_NO_LOGIN: Final = Login("")
+
+
+def get_parallel_sessions(options: AccessOptions) -> int:
+    """Return how many devices are contacted at a time."""
+    return _PARALLEL_THROUGH_JUMP_HOST if options.jump_host else _PARALLEL
+
+
+def prepare_access(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> None:
+    """Set the endpoint of each device that answers, and the error of the others.
+
+    Raises:
+        GitopsError: a host key has changed or is not confirmed, or the jump host cannot be used.
+    """
+    known = KnownHosts(options.known_hosts)
+    jump_host = _open_jump_host(options, known, stored) if options.jump_host else None
+    servers: list[tuple[OnboardedDevice, SshEndpoint, PinnedKeys]] = []
+    for device in devices:
+        try:
+            servers.append((device, *_describe_server(device, options, jump_host, known, stored)))
+        except GitopsError as error:
+            device.error = error
+    with open_progress(sys.stderr) as progress:
+        scanned = [server for _, server, _ in servers]
+        results = scan_host_keys(scanned, parallel=get_parallel_sessions(options), progress=progress)
+    answered: list[tuple[OnboardedDevice, SshEndpoint, HostKey, PinnedKeys]] = []
+    for (device, server, pinned), result in zip(servers, results, strict=True):
+        if isinstance(result, HostKey):
+            answered.append((device, server, result, pinned))
+        else:
+            device.error = result
+    if not answered:
+        return
+    confirm_host_keys([entry[1:] for entry in answered], options)
+    login = _ask_login([device for device, *_ in answered], options, stored)
+    for device, server, key, _ in answered:
+        own = replace(login, username=_find_username(device, options, stored) or login.username)
+        device.endpoint = replace(server, host_keys=(key,), login=own)
+
+
+def _describe_server(
+    device: OnboardedDevice,
+    options: AccessOptions,
+    jump_host: SshEndpoint | None,
+    known: KnownHosts,
+    stored: StoredSecrets,
+) -> tuple[SshEndpoint, PinnedKeys]:
+    """A device that the repository has is reached as its CiscoDevice says."""
+    declared, host = device.declared, device.listed.host
+    if declared:
+        if (wanted := get_str(declared, "jumpHost", "address")) and (jump_host is None or jump_host.address != wanted):
+            hint = f"pass --jump-host USER@{wanted}"
+            raise Refused(f"it is behind the jump host {wanted}", code=ErrorCode.USAGE, subject=device.name, hint=hint)
+        jump_host = jump_host if get_jump_secret(declared) else None
+    secret = stored.get(get_str(declared, "credentialSecretRef", "name"), {})
+    pinned = known.find(host, device.port, stored=_get_known_hosts(secret))
+    allow_sha1 = get_bool(declared, "allowSshSha1") if declared else options.allow_ssh_sha1
+    return SshEndpoint(device.name, host, device.port, pinned.keys, _NO_LOGIN, allow_sha1, jump_host), pinned
+
+
+def _get_known_hosts(secret: Mapping[str, bytes]) -> str:
+    return (secret.get("known_hosts") or secret.get("knownHosts") or b"").decode(errors="replace")
+
+
+def _open_jump_host(options: AccessOptions, known: KnownHosts, stored: StoredSecrets) -> SshEndpoint:
+    """Log in once, so that a wrong password is not repeated for every device."""
+    user, address, port = split_jump_host(options.jump_host)
+    pinned = known.find(address, port, stored=_get_known_hosts(stored.get(name_jump_secret(address), {})))
+    server = SshEndpoint("the jump host", address, port, pinned.keys, _NO_LOGIN)
+    with open_progress(sys.stderr) as progress:
+        (key,) = scan_host_keys([server], parallel=1, progress=progress)
+    if not isinstance(key, HostKey):
+        raise key
+    confirm_host_keys([(server, key, pinned)], options)
+    data = read_login(f"{user}@{address}", options.jump_private_key, JUMP_PASSWORD_VARIABLE, "--jump-private-key")
+    server = replace(server, host_keys=(key,), login=parse_login(data, name=address, username=user))
+    limits = NetconfLimits()
+    connection = SshConnection(server, tcp_s=limits.tcp_s, step_s=limits.hello_s, device=address)
+    try:
+        connection.open()
+    except GitopsError as error:
+        if error.code is not ErrorCode.DEVICE_CREDENTIAL_REFUSED:
+            raise
+        message = f"the jump host rejected the login of {user}; no device was contacted, and nothing was written"
+        raise Refused(message, code=error.code, subject=address, hint="check its user and password or key") from None
+    finally:
+        connection.abort()
+    return server
+
+
+def _find_username(device: OnboardedDevice, options: AccessOptions, stored: StoredSecrets) -> str:
+    secret = stored.get(get_str(device.declared, "credentialSecretRef", "name"), {})
+    earlier = secret.get("username", b"").decode(errors="replace").strip()
+    return get_str(device.declared, "username") or device.listed.username or options.username or earlier
+
+
+def _ask_login(devices: Sequence[OnboardedDevice], options: AccessOptions, stored: StoredSecrets) -> Login:
+    """Return the password or key, and the user name for devices that have none of their own."""
+    names = [_find_username(device, options, stored) for device in devices]
+    username = names[0]
+    if not all(names):
+        if options.confirmed or not sys.stdin.isatty():
+            raise click.UsageError("the user name on the devices is missing: pass --username")
+        username = click.prompt("User name on the devices", err=True).strip()
+    accounts = " and ".join(sorted({name or username for name in names}))
+    password = _read_password_file(options.password_file) if options.password_file else ""
+    data = read_login(accounts, options.private_key, PASSWORD_VARIABLE, "--password-file", password)
+    return parse_login(data, name=str(options.private_key or accounts), username=username)
+
+
+def _read_password_file(name: str) -> str:
+    data = sys.stdin.buffer.readline() if name == "-" else Path(name).read_bytes()
+    try:
+        password = data.decode("utf-16" if data.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8-sig").rstrip("\r\n")
+    except UnicodeDecodeError:
+        password = ""
+    if not password or "\n" in password:
+        message, hint = "the password file does not hold one line of text", "save the password alone, as UTF-8"
+        raise Refused(message, code=ErrorCode.USAGE, subject=name, hint=hint)
+    return password
+
+
+def name_jump_secret(address: str) -> str:
+    """Return the name of the Secret that holds the login of a jump host."""
+    return f"jump-{build_object_name(address)}-login"

@@ -1,0 +1,132 @@
+"""`gitops-ctl onboard`."""
+
+import os
+from collections.abc import Callable
+from dataclasses import fields
+from pathlib import Path
+from typing import Any, Final, TypeVar
+
+import click
+
+from gitops_ctl.api import patterns
+from gitops_ctl.cli.commands.bootstrap import parse_image
+from gitops_ctl.cli.connection import validate_namespace
+from gitops_ctl.cli.device_lists.arguments import read_arguments
+from gitops_ctl.cli.device_lists.files import read_device_file
+from gitops_ctl.cli.device_lists.model import DeviceList
+from gitops_ctl.cli.onboard.model import AccessOptions
+from gitops_ctl.cli.onboard.onboarding import Onboarding, OnboardRequest
+from gitops_ctl.cli.onboard.report import is_compared, write_report
+from gitops_ctl.cli.onboard.repository import open_draft
+from gitops_ctl.cli.output import OutputFormat, output_option
+
+_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_GIT_FILES: Final = ("password_file", "bearer_token_file", "ssh_key_file", "known_hosts_file", "ca_file")
+
+
+def _git_options(function: _FunctionT) -> _FunctionT:
+    for name in reversed(("username", *_GIT_FILES)):
+        flag = name.replace("_", "-")
+        help_text = f"The cluster's access to --url, as `bootstrap --{flag}`."
+        function = click.option(f"--git-{flag}", type=_FILE if name in _GIT_FILES else str, help=help_text)(function)
+    return function
+
+
+@click.command()
+@click.argument("devices", nargs=-1, metavar="[NAME=HOST[:PORT]]...")
+@click.option(
+    "--csv",
+    "--inventory",
+    "files",
+    multiple=True,
+    type=click.Path(exists=True, path_type=Path),
+    help="A CSV file with the columns name and host, or an Ansible inventory. Repeatable.",
+)
+@click.option("--netbox", metavar="URL", help="List the devices of this NetBox. The token is NETBOX_TOKEN.")
+@click.option("--netbox-filter", multiple=True, metavar="NAME=VALUE", help="Such as site=ams. Repeatable.")
+@click.option("--port", type=click.IntRange(1, 65535), default=830, show_default=True, help="Default NETCONF port.")
+@click.option("-u", "--username", default="", help="User on the devices, unless the list names one.")
+@click.option(
+    "--password-file",
+    type=click.Path(exists=True, dir_okay=False, allow_dash=True),
+    help="Read the password from this file, or from stdin for -. Default: GITOPS_CTL_DEVICE_PASSWORD, or a prompt.",
+)
+@click.option("--private-key", type=_FILE, help="Log in with this key. The password is then its passphrase.")
+@click.option("--known-hosts", type=_FILE, help="Trust only the host keys in this file. They replace stored ones.")
+@click.option("--allow-ssh-sha1", is_flag=True, help="Accept SHA-1 in SSH if a device has nothing better.")
+@click.option("--jump-host", default="", metavar="USER@HOST[:PORT]", help="Connect through this jump host.")
+@click.option("--jump-private-key", type=_FILE, help="Log in to the jump host with this key instead of a password.")
+@click.option("--key", type=_FILE, help="SSH key to sign commits with. Default: that of Git, or else a new one.")
+@click.option(
+    "-y",
+    "--yes",
+    "confirmed",
+    is_flag=True,
+    help="Do not ask. Without --known-hosts, this trusts the key that a new device presents.",
+)
+@click.option(
+    "--timeout", type=click.FloatRange(1), default=120.0, show_default=True, help="Seconds to wait for a comparison."
+)
+@click.option(
+    "-C",
+    "directory",
+    type=click.Path(exists=True, file_okay=False, path_type=Path),
+    default=Path(),
+    help="Directory of the repository.",
+)
+@click.option("--path", help="Directory of the generated files. Default: where they are, or clusters/NAMESPACE.")
+@click.option("-n", "--namespace", default="", help="Namespace of the devices. Default: the one in use, or network.")
+@click.option("--kubeconfig", type=_FILE, help="Use this cluster instead of the local system. KUBECONFIG is ignored.")
+@click.option("--context", help="Context in that kubeconfig.")
+@click.option("--url", default="", help="Where the cluster reads the repository. The commit is pushed there.")
+@click.option("--image", default="", help="Install gitops-ctl from this image if the cluster does not have it.")
+@_git_options
+@output_option
+def onboard(*, directory: Path, output: OutputFormat, **options: Any) -> int:
+    """Read existing switches into a Git repository, and compare them with it. No switch is changed.
+
+    List the switches as arguments, in a file or from NetBox. Without a list, those of the repository are taken, such as
+    the host entries of Network as Code data, which is kept as it is. The command shows the host keys, asks for the
+    login, says what it will set up, and makes a signed commit. Run it again to add switches or to complete a run.
+
+    Exit code: 0 if every listed switch was compared with Git, 1 otherwise.
+    """
+    request = _build_request(options)
+    with open_draft(directory) as repository:
+        onboarding = Onboarding(repository, request)
+        commit = onboarding.run()
+    write_report(onboarding.devices, commit=commit, namespace=onboarding.layout.namespace, form=output)
+    return 0 if all(map(is_compared, onboarding.devices)) else 1
+
+
+def _build_request(options: dict[str, Any]) -> OnboardRequest:
+    for name, needed in (("context", "kubeconfig"), ("netbox_filter", "netbox"), ("jump_private_key", "jump_host")):
+        if options[name] and not options[needed]:
+            raise click.UsageError(f"--{name} needs --{needed}".replace("_", "-"))
+    if options["password_file"] == "-" and not options["confirmed"]:  # noqa: S105
+        raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
+    return OnboardRequest(
+        lists=_read_lists(options),
+        port=options["port"],
+        access=AccessOptions(**{field.name: options[field.name] for field in fields(AccessOptions)}),
+        key=options["key"],
+        timeout_s=options["timeout"],
+        path=None if options["path"] is None else patterns.normalize_directory(options["path"]),
+        namespace=validate_namespace(options["namespace"]),
+        kubeconfig=options["kubeconfig"],
+        context=options["context"],
+        url=options["url"],
+        image=parse_image(options["image"]),
+        git_access={name: options[f"git_{name}"] for name in ("username", *_GIT_FILES)},
+    )
+
+
+def _read_lists(options: dict[str, Any]) -> tuple[DeviceList, ...]:
+    lists = [read_arguments(options["devices"])] if options["devices"] else []
+    lists += map(read_device_file, options["files"])
+    if options["netbox"]:
+        from gitops_ctl.cli.device_lists.netbox import read_netbox  # noqa: PLC0415 - slow to import
+
+        lists.append(read_netbox(options["netbox"], options["netbox_filter"], os.environ))
+    return tuple(lists)

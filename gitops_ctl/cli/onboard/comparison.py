@@ -1,0 +1,116 @@
+"""Waits until the device worker has compared each device with the commit."""
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.bootstrap.install import TENANT_MANAGER, Tenant
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, get_ready_condition
+from gitops_ctl.cli.onboard.model import Comparison, OnboardedDevice
+from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.iosxe.plan.notes import list_plan_notes
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.local.progress import Progress
+
+_POLL_S: Final = 0.25
+_SETTLE_S: Final = 20.0
+"""How long a stalled source or Sync is awaited. New permissions take a moment to apply."""
+
+
+async def wait_for_comparisons(
+    client: KubeClient,
+    tenant: Tenant,
+    devices: Sequence[OnboardedDevice],
+    *,
+    head: str,
+    limit_s: float,
+    progress: Progress,
+) -> None:
+    """Set the comparison of each device. After `limit_s` without progress, the rest get the reason why they wait."""
+    clock = client.clock
+    token = f"{to_rfc3339(clock.wall())}.{int(clock.boot_s() * 1000)}"
+    request: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: token}}}
+    await client.patch_merge(GIT_SOURCE.path(tenant.namespace, tenant.source), request, manager=TENANT_MANAGER)
+    progress.update("verifying the commit")
+    if problem := await _wait_for_commit(client, tenant, head=head, limit_s=limit_s):
+        for device in devices:
+            device.comparison = Comparison(problem=problem)
+        return
+    waiting = await _request_comparisons(client, tenant.namespace, devices, request)
+    deadline_s = clock.boot_s() + limit_s
+    while waiting and clock.boot_s() < deadline_s:
+        progress.update("comparing devices with Git", done=len(devices) - len(waiting), total=len(devices))
+        await clock.sleep(_POLL_S * (1 + len(waiting) / 25))
+        for path, (device, asked) in list(waiting.items()):
+            device.comparison, is_final = _read_comparison(
+                parse(IOSXEConfig, await client.get(path)), token if asked else ""
+            )
+            if is_final:
+                del waiting[path]
+                deadline_s = clock.boot_s() + limit_s
+
+
+async def _wait_for_commit(client: KubeClient, tenant: Tenant, *, head: str, limit_s: float) -> str:
+    """Return why the Sync has not applied `head`; nothing once it has."""
+    clock = client.clock
+    end_s = deadline_s = clock.boot_s() + limit_s
+    while True:
+        source = await client.get(GIT_SOURCE.path(tenant.namespace, tenant.source))
+        sync = await client.get(SYNC.path(tenant.namespace, tenant.sync))
+        if get_str(sync, "status", "lastAppliedRevision").endswith(head):
+            return ""
+        behind = sync if get_str(source, "status", "accepted", "revision").endswith(head) else source
+        conditions = get_objects(behind, "status", "conditions")
+        is_stalled = any((item.get("type"), item.get("status")) == ("Stalled", "True") for item in conditions)
+        end_s = min(end_s, clock.boot_s() + _SETTLE_S) if is_stalled else deadline_s
+        if clock.boot_s() >= end_s:
+            message = get_str(get_ready_condition(behind), "message") or "no manager has handled it"
+            return f"the commit is not applied: {message}"
+        await clock.sleep(_POLL_S)
+
+
+async def _request_comparisons(
+    client: KubeClient, namespace: str, devices: Sequence[OnboardedDevice], request: JsonObject
+) -> dict[str, tuple[OnboardedDevice, bool]]:
+    """Return the devices by the path of their IOSXEConfig, and whether a new comparison was requested.
+
+    An enforced device gets no request, since that would also retry a failed write.
+    """
+    listed = await client.collect(IOSXE_CONFIG.path(namespace), keep=_summarize, page_size=25)
+    configs: Mapping[str, tuple[str, bool]] = dict(listed.items)
+    waiting = {}
+    for device in devices:
+        if device.listed.object_name not in configs:
+            device.comparison = Comparison(problem="the data does not manage this device")
+            continue
+        name, is_old_report = configs[device.listed.object_name]
+        waiting[path := IOSXE_CONFIG.path(namespace, name)] = device, is_old_report
+        if is_old_report:
+            await client.patch_merge(path, request, manager=TENANT_MANAGER)
+    return waiting
+
+
+def _summarize(obj: JsonObject) -> tuple[str, tuple[str, bool]]:
+    is_old_report = get_str(obj, "spec", "driftPolicy") == "report" and bool(get_str(obj, "status", "phase"))
+    return get_str(obj, "spec", "deviceRef", "name"), (get_str(obj, "metadata", "name"), is_old_report)
+
+
+def _read_comparison(config: IOSXEConfig, token: str) -> tuple[Comparison, bool]:
+    """Return the result so far, and whether it is worth waiting no longer."""
+    status, generation = config.status, config.metadata.generation
+    ready = next((condition for condition in status.conditions if condition.type == "Ready"), None)
+    if config.spec.drift_policy == "pause":
+        return Comparison(problem="driftPolicy is pause, so the device is not read"), True
+    if (
+        ready is None
+        or status.observed_generation != generation
+        or (token and status.last_handled_reconcile_at != token)
+    ):
+        return Comparison(problem="the device worker has not read it yet"), False
+    is_blocked = status.phase not in ("InSync", "Drifted") and not (status.plan and status.plan.blockers)
+    if status.plan is None or status.plan.generation != generation or is_blocked:
+        return Comparison(problem=f"{ready.reason}: {ready.message}"), status.phase == "Failed"
+    return Comparison(status.plan.counts.total, notes=tuple(list_plan_notes(status))), True

@@ -1,0 +1,93 @@
+"""Builds the Secrets that hold the logins and host keys. They go to the cluster only, never into Git."""
+
+import os
+from base64 import b64decode, b64encode
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
+from gitops_ctl.cli.onboard.device_files import build_cisco_device
+from gitops_ctl.cli.onboard.model import OnboardedDevice
+from gitops_ctl.core.host_key import format_known_hosts_line
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.device.credentials import SshEndpoint
+from gitops_ctl.fleet.jump_host import get_jump_secret
+
+_OWNER: Final = ("app.kubernetes.io/managed-by", "gitops-ctl-onboard")
+
+
+def decode_secret(secret: JsonObject) -> dict[str, bytes]:
+    """Return the data of a Secret."""
+    return {key: b64decode(str(value)) for key, value in get_object(secret, "data").items()}
+
+
+def plan_login_secrets(
+    devices: Sequence[OnboardedDevice], live: Mapping[str, JsonObject], *, namespace: str
+) -> list[JsonObject]:
+    """Return the Secrets that are missing or differ. One that someone else created is left alone."""
+    servers: dict[str, dict[SshEndpoint, None]] = {}
+    for device in devices:
+        assert device.endpoint is not None
+        spec = device.declared or get_object(build_cisco_device(device, namespace), "spec")
+        servers.setdefault(get_str(spec, "credentialSecretRef", "name"), {})[device.endpoint] = None
+        if device.endpoint.jump_host is not None:
+            servers.setdefault(get_jump_secret(spec), {})[device.endpoint.jump_host] = None
+    secrets = []
+    for name, endpoints in servers.items():
+        existing = live.get(name)
+        if name and (existing is None or get_str(existing, "metadata", "labels", _OWNER[0]) == _OWNER[1]):
+            before = decode_secret(existing or {})
+            if (data := _build_login_data(list(endpoints), before.get("known_hosts", b""))) != before:
+                secrets.append(_build_secret(namespace, name, data, "Opaque"))
+    return secrets
+
+
+def _build_login_data(endpoints: Sequence[SshEndpoint], known_hosts: bytes) -> dict[str, bytes]:
+    """The keys of other servers that share the Secret are kept."""
+    lines = {line.partition(" ")[0]: line for line in known_hosts.decode(errors="replace").splitlines()}
+    for endpoint in endpoints:
+        line = format_known_hosts_line(endpoint.host_keys[0], host=endpoint.address, port=endpoint.port)
+        lines[line.partition(" ")[0]] = line
+    login = endpoints[0].login
+    values = {
+        "username": login.username,
+        "password": login.password,
+        "privateKey": login.private_key,
+        "passphrase": login.passphrase,
+        "known_hosts": "".join(f"{line}\n" for line in lines.values()),
+    }
+    return {key: value.encode() for key, value in values.items() if value}
+
+
+def plan_value_secrets(
+    configs: Sequence[JsonObject], live: Mapping[str, JsonObject], environment: Mapping[str, str], *, namespace: str
+) -> Iterator[JsonObject]:
+    """Yield Secrets with the `!env` values that are set here, as for Terraform, and that the cluster lacks.
+
+    Values for an enforced device are left to the user, since a new one is written to it.
+    """
+    wanted: dict[str, set[str]] = {}
+    enforced: set[tuple[str, str]] = set()
+    for config in configs:
+        for reference in get_objects(config, "spec", "secretRefs"):
+            name, key = get_str(reference, "name"), get_str(reference, "key")
+            wanted.setdefault(name, set()).add(key)
+            if get_str(config, "spec", "driftPolicy") == "revert":
+                enforced.add((name, key))
+    for name, keys in sorted(wanted.items()):
+        existing = live.get(name, {"type": CONFIG_SECRET_TYPE})
+        before = decode_secret(existing)
+        missing = sorted(key for key in keys - before.keys() if environment.get(key) and (name, key) not in enforced)
+        if missing and existing.get("type") == CONFIG_SECRET_TYPE:
+            data = before | {key: os.fsencode(environment[key]) for key in missing}
+            yield _build_secret(namespace, name, data, CONFIG_SECRET_TYPE)
+
+
+def _build_secret(namespace: str, name: str, data: Mapping[str, bytes], kind: str) -> JsonObject:
+    return {
+        "apiVersion": "v1",
+        "kind": "Secret",
+        "metadata": {"name": name, "namespace": namespace, "labels": dict([_OWNER])},
+        "type": kind,
+        "data": {key: b64encode(value).decode() for key, value in data.items()},
+    }

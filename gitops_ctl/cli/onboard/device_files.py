@@ -1,0 +1,126 @@
+"""Writes the data, the CiscoDevices, the Sync and the resolved files into the draft."""
+
+import posixpath
+from collections.abc import Collection, Sequence
+from dataclasses import asdict
+
+from gitops_ctl.api.names import CISCO_API_VERSION
+from gitops_ctl.cli.nac.options import find_model_type, report_problems, resolve_files
+from gitops_ctl.cli.nac.output_files import write_resolved_files
+from gitops_ctl.cli.onboard.access import name_jump_secret
+from gitops_ctl.cli.onboard.layout import RepositoryLayout
+from gitops_ctl.cli.onboard.model import OnboardedDevice
+from gitops_ctl.cli.onboard.repository import DraftRepository
+from gitops_ctl.cli.output import echo
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT
+from gitops_ctl.fleet.names import MANAGED
+from gitops_ctl.iosxe.validation.project import validate_project
+from gitops_ctl.nac.device import build_object_name
+from gitops_ctl.nac.export import ExportOptions, ExportPlan
+from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.nac.layout.files import ImportedDevice, plan_data_files
+from gitops_ctl.nac.model import NacError
+from gitops_ctl.nac.writer import format_yaml
+
+
+def list_data_devices(repository: DraftRepository) -> set[str]:
+    """Return the object names of the devices in the draft's data. An error in the data ends the command."""
+    if repository.contents.root is None:
+        return set()
+    project = resolve_files(DirectoryFiles(repository.draft), repository.contents.root)
+    report_problems([problem for problem in validate_project(project) if problem.is_error], repository.checkout)
+    return {*(device.object_name for device in project.devices), *map(build_object_name, project.skipped)}
+
+
+def write_device_files(
+    repository: DraftRepository, layout: RepositoryLayout, devices: Sequence[OnboardedDevice], *, sync: JsonObject
+) -> None:
+    """Add what is missing for the devices that were read.
+
+    Raises:
+        Refused: USAGE, the commit would change a device that is enforced.
+    """
+    root = repository.contents.root or ""
+    if repository.contents.root is None:
+        (repository.draft / "data").mkdir(exist_ok=True)
+    if imported := [_describe_import(device) for device in devices if device.is_imported]:
+        _write_data(repository, imported, root)
+    added = [device for device in devices if not device.declared]
+    for device in added:
+        name = posixpath.join(layout.inventory, f"{device.listed.object_name}.yaml")
+        _write_new(repository, name, build_cisco_device(device, layout.namespace))
+    if not layout.has_sync:
+        _write_new(repository, posixpath.join(layout.path, "sync.yaml"), sync)
+    project = resolve_files(DirectoryFiles(repository.draft), root)
+    report_problems(validate_project(project), repository.checkout)
+    options = ExportOptions(namespace=layout.namespace)
+    plan = write_resolved_files(project, repository.draft / root, repository.draft / layout.configs, options)
+    report_problems(plan.problems, repository.checkout)
+    _require_no_write(repository, plan, added={device.listed.object_name for device in added})
+
+
+def _write_data(repository: DraftRepository, devices: Sequence[ImportedDevice], root: str) -> None:
+    try:
+        planned = plan_data_files(devices, DirectoryFiles(repository.draft), root, find_type=find_model_type)
+    except NacError as error:
+        report_problems([error.problem], repository.checkout)
+        raise
+    echo(*(f"note: {note}" for note in planned.notes), err=True)
+    for name, text in planned.files.items():
+        repository.write(name, text)
+
+
+def _describe_import(device: OnboardedDevice) -> ImportedDevice:
+    assert device.facts is not None
+    imported, profile = device.facts.imported, asdict(device.facts.profile)
+    return ImportedDevice(device.name, imported.configuration, profile=profile, groups=device.listed.groups)
+
+
+def _write_new(repository: DraftRepository, name: str, document: JsonObject) -> None:
+    if (repository.draft / name).exists():
+        message = f"this file is needed for a {document['kind']}, and holds something else"
+        raise Refused(message, code=ErrorCode.USAGE, subject=name, hint="rename it, and commit that")
+    repository.write(name, format_yaml(document))
+
+
+def build_cisco_device(device: OnboardedDevice, namespace: str) -> JsonObject:
+    """Build the CiscoDevice of a device that was read. The user name is in the Secret, with the password."""
+    assert device.endpoint is not None
+    assert device.facts is not None
+    name, endpoint = device.listed.object_name, device.endpoint
+    spec: dict[str, JsonValue] = {"driver": "XE", "address": endpoint.address}
+    if endpoint.port != NETCONF_PORT:
+        spec["netconfPort"] = endpoint.port
+    if device.facts.serial:
+        spec["physicalIdentity"] = device.facts.serial
+    spec["credentialSecretRef"] = {"name": f"{name}-login"}
+    if endpoint.allow_sha1:
+        spec["allowSshSha1"] = True
+    if jump := endpoint.jump_host:
+        port: JsonObject = {} if jump.port == SSH_PORT else {"port": jump.port}
+        spec["jumpHost"] = {
+            "address": jump.address,
+            **port,
+            "credentialSecretRef": {"name": name_jump_secret(jump.address)},
+        }
+    metadata: JsonObject = {"name": name, "namespace": namespace, "labels": {MANAGED: "true"}}
+    return {"apiVersion": CISCO_API_VERSION, "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
+
+
+def _require_no_write(repository: DraftRepository, plan: ExportPlan, *, added: Collection[str]) -> None:
+    if plan.removed:
+        message = f"the data no longer has the devices of {format_list(plan.removed)}"
+        raise Refused(message, code=ErrorCode.NAC_RESOLVED_STALE, hint="commit that first, with `gitops-ctl commit`")
+    touched = {*plan.changed, *repository.adopted}
+    configs = repository.contents.list_enforced()
+    enforced = [name for name, item in configs.items() if item.file in touched or name in added]
+    if enforced:
+        raise Refused(
+            f"onboarding changes no device, but its commit would be enforced on {format_list(enforced)}",
+            code=ErrorCode.USAGE,
+            hint="commit pending changes of the data with `gitops-ctl commit`; for a new device, set driftPolicy: report",
+        )

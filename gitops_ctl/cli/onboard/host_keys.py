@@ -1,0 +1,115 @@
+"""Fetches the host keys of SSH servers without logging in, and decides which are trusted."""
+
+from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.cli.onboard.model import AccessOptions
+from gitops_ctl.cli.output import Table, confirm, echo, format_table
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import BlockedError, GitopsError, TerminalError
+from gitops_ctl.core.host_key import KEY_TYPES, HostKey, find_pinned_keys
+from gitops_ctl.device.credentials import SSH_PORT, SshEndpoint
+from gitops_ctl.device.netconf.session import NetconfLimits, silence_library_logs
+from gitops_ctl.device.netconf.ssh import SshConnection
+from gitops_ctl.local.progress import Progress
+
+_ANY_KEY: Final = tuple(HostKey(kind, b"") for kind in KEY_TYPES)
+_PATTERN_MARKS: Final = ("|1|", "*", "?")
+
+
+@dataclass(frozen=True, slots=True)
+class PinnedKeys:
+    """The keys that are known for a server, and from where. Unless `is_binding`, another key is only unknown."""
+
+    keys: tuple[HostKey, ...] = ()
+    source: str = ""
+    is_binding: bool = True
+
+
+class KnownHosts:
+    """The keys of --known-hosts alone; without it, those of an earlier run and then those of ~/.ssh/known_hosts."""
+
+    def __init__(self, file: Path | None) -> None:
+        self._is_explicit = file is not None
+        self._file = file or Path("~/.ssh/known_hosts").expanduser()
+        self._lines = self._file.read_text("utf-8-sig", "replace").splitlines() if self._file.is_file() else []
+
+    def find(self, host: str, port: int, *, stored: str = "") -> PinnedKeys:
+        """`stored` is the known_hosts text of the server's Secret, if it has one."""
+        if not self._is_explicit and (keys := find_pinned_keys(stored, host=host, port=port, required=False)):
+            return PinnedKeys(keys, "the stored login")
+        # Other lines are blanked: parsing all of them for every device would take quadratic time.
+        marks = (host.lower(), *_PATTERN_MARKS)
+        text = "\n".join(line if any(mark in line.lower() for mark in marks) else "" for line in self._lines)
+        try:
+            keys = find_pinned_keys(text, host=host, port=port, required=self._is_explicit)
+            # As for OpenSSH, the entry for port 22 can vouch for a key on another port, but not contradict it.
+            is_own = port == SSH_PORT or keys != find_pinned_keys(text, host=host, port=SSH_PORT, required=False)
+        except TerminalError as error:
+            error.subject = str(self._file)
+            error.hint = f"add the line that `ssh-keyscan -p {port} {host}` prints, after you have checked the key"
+            raise
+        return PinnedKeys(keys, str(self._file), self._is_explicit or is_own)
+
+
+def scan_host_keys(servers: Sequence[SshEndpoint], *, parallel: int, progress: Progress) -> list[HostKey | GitopsError]:
+    """Return the key that each server presents, or why it presents none. The types of its pinned keys go first."""
+    silence_library_logs()
+    results: list[HostKey | GitopsError] = []
+    pool = ThreadPoolExecutor(parallel)
+    try:
+        for result in pool.map(_scan, servers):
+            results.append(result)
+            progress.update("fetching host keys", done=len(results), total=len(servers))
+    finally:
+        pool.shutdown(wait=False, cancel_futures=True)
+    return results
+
+
+def _scan(server: SshEndpoint) -> HostKey | GitopsError:
+    limits = NetconfLimits()
+    wanted = replace(server, host_keys=(*server.host_keys, *_ANY_KEY))
+    connection = SshConnection(wanted, tcp_s=limits.tcp_s, step_s=limits.hello_s)
+    try:
+        return connection.read_host_key()
+    except GitopsError as error:
+        return error
+    finally:
+        connection.abort()
+
+
+def confirm_host_keys(servers: Sequence[tuple[SshEndpoint, HostKey, PinnedKeys]], options: AccessOptions) -> None:
+    """Show the keys that are not pinned, and ask whether to trust them.
+
+    Raises:
+        BlockedError: DEVICE_HOST_KEY_REFUSED, a server presents another key than the pinned one.
+    """
+    unknown = [(server, key, pinned) for server, key, pinned in servers if key not in pinned.keys]
+    if changed := [(server, key, pinned) for server, key, pinned in unknown if pinned.keys and pinned.is_binding]:
+        (server, key, pinned), others = changed[0], [server.name for server, _, _ in changed[1:]]
+        raise BlockedError(
+            f"the host key of {server.name} has changed: it presents {key.type} {key.fingerprint}, but "
+            f"{pinned.source} has {pinned.keys[0].type} {pinned.keys[0].fingerprint}"
+            + (f"\nthe keys of {format_list(others)} have changed too" if others else "")
+            + "\nno password was sent to it, and nothing was written",
+            code=ErrorCode.DEVICE_HOST_KEY_REFUSED,
+            subject=f"{server.address} port {server.port}",
+            hint="check the key on the console with `show ip ssh`; if the new one is right, put the output of "
+            f"`ssh-keyscan -p {server.port} {server.address}` into a file, and pass that with --known-hosts",
+        )
+    if not unknown:
+        return
+    rows = tuple(
+        (server.name, server.address, str(server.port), key.type, key.fingerprint) for server, key, _ in unknown
+    )
+    table = format_table(Table(("NAME", "HOST", "PORT", "TYPE", "HOST KEY"), rows), wide=True, width=None)
+    echo("", *table.splitlines(), "", err=True)
+    if options.confirmed:
+        echo("--yes trusts these host keys unchecked, and keeps them from now on; --known-hosts pins them", err=True)
+        return
+    echo("Whoever holds these keys gets the password. `show ip ssh` on a console shows the right key.", err=True)
+    confirm("Trust these host keys?", hint="in a script, pin the keys with --known-hosts and pass --yes", err=True)

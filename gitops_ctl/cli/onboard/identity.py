@@ -1,0 +1,79 @@
+"""Matches listed devices with those of the repository, so that one switch never has two names. No I/O."""
+
+from collections.abc import Mapping, Sequence
+
+from gitops_ctl.cli.device_lists.model import DeviceList, ListedDevice
+from gitops_ctl.cli.onboard.model import OnboardedDevice
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.device.credentials import NETCONF_PORT
+from gitops_ctl.documents.loader import Document
+
+_MAX_NAME_LENGTH = 63
+"""The limit of a Node's name, which is that of its CiscoDevice."""
+
+
+def list_declared_devices(declared: Mapping[str, Document]) -> DeviceList:
+    """Return the CiscoDevices of a repository as a device list."""
+    devices = (
+        ListedDevice(name, *_get_address(get_object(document.tree, "spec")), "", (), document.file)
+        for name, document in declared.items()
+    )
+    return DeviceList(tuple(devices), ())
+
+
+def _get_address(spec: JsonObject) -> tuple[str, int]:
+    return get_str(spec, "address"), get_int(spec, "netconfPort") or NETCONF_PORT
+
+
+def match_devices(listed: Sequence[ListedDevice], declared: Mapping[str, Document]) -> list[OnboardedDevice]:
+    """Give each listed device its CiscoDevice, if there is one.
+
+    Raises:
+        Refused: the repository has the name at another address, or the address under another name.
+    """
+    known = {device.name: device for device in list_declared_devices(declared).devices}
+    owners = {(device.host.lower(), device.port): device for device in known.values()}
+    for device in listed:
+        same, owner = known.get(device.object_name), owners.get((device.host.lower(), device.port))
+        if same is not None and (same.host.lower(), same.port) != (device.host.lower(), device.port):
+            message = f"{device.name} is already onboarded, at {same.host} port {same.port}"
+            hint = f"choose another name; if the switch has moved, change its address in {same.place} and commit that"
+            raise Refused(message, code=ErrorCode.DUPLICATE_IDENTITY, subject=device.place, hint=hint)
+        if same is None and owner is not None:
+            message = f"{device.name} has the address of {owner.name}, which is already onboarded ({owner.place})"
+            hint = f"correct the address, or list the switch as {owner.name}"
+            raise Refused(message, code=ErrorCode.DUPLICATE_IDENTITY, subject=device.place, hint=hint)
+        if same is None and len(device.object_name) > _MAX_NAME_LENGTH:
+            message = f"the name {device.name} has more than {_MAX_NAME_LENGTH} characters"
+            raise Refused(message, code=ErrorCode.USAGE, subject=device.place, hint="choose a shorter name")
+    specs = {name: get_object(document.tree, "spec") for name, document in declared.items()}
+    return [OnboardedDevice(device, specs.get(device.object_name, EMPTY)) for device in listed]
+
+
+def require_distinct_chassis(devices: Sequence[OnboardedDevice], declared: Mapping[str, Document]) -> None:
+    """Refuse two names for one serial number, and another serial number than the repository has for a name."""
+    owners = {
+        get_str(document.tree, "spec", "physicalIdentity").lower(): (name, f"{name} ({document.file})")
+        for name, document in declared.items()
+    }
+    for device in devices:
+        if device.facts is None or not (serial := device.facts.serial):
+            continue
+        own, shown = device.listed.object_name, f"{device.name} ({device.address})"
+        name, other = owners.setdefault(serial.lower(), (own, shown))
+        if name != own:
+            raise Refused(
+                f"{shown} and {other} are the same switch, with the serial number {serial}; nothing was written",
+                code=ErrorCode.DUPLICATE_IDENTITY,
+                subject=device.listed.place,
+                hint="list each switch or stack once, with its management address",
+            )
+        if (expected := get_str(device.declared, "physicalIdentity")) and expected.lower() != serial.lower():
+            raise Refused(
+                f"{shown} has the serial number {serial}, but was onboarded with {expected}; nothing was written",
+                code=ErrorCode.DEVICE_CHASSIS_DIFFERS,
+                subject=declared[own].file,
+                hint="if the switch was replaced, delete that file, commit that, and run this command again",
+            )

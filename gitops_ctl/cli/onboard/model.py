@@ -1,0 +1,84 @@
+"""What `onboard` is asked to do, and what it learns about each device."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from gitops_ctl.cli.device_lists.model import ListedDevice
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import EMPTY, JsonObject
+from gitops_ctl.device.credentials import SshEndpoint
+from gitops_ctl.iosxe.mapping.coverage import ImportCoverage
+from gitops_ctl.iosxe.mapping.importer import ImportResult
+from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
+
+StoredSecrets = Mapping[str, Mapping[str, bytes]]
+"""The data of the credential Secrets that the cluster has, by name."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class AccessOptions:
+    """How the devices are reached. `confirmed` is --yes."""
+
+    username: str = ""
+    password_file: str | None = None
+    private_key: Path | None = None
+    known_hosts: Path | None = None
+    allow_ssh_sha1: bool = False
+    jump_host: str = ""
+    jump_private_key: Path | None = None
+    confirmed: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class DeviceFacts:
+    """What one read of a device shows. `serial` is empty if it has no hardware inventory."""
+
+    serial: str
+    profile: Profile
+    mode: TransactionMode
+    imported: ImportResult
+    coverage: ImportCoverage
+
+
+@dataclass(frozen=True, slots=True)
+class Comparison:
+    """The worker's first result for a device: the number of differences, or why there is none."""
+
+    differences: int = 0
+    problem: str = ""
+    notes: tuple[str, ...] = ()
+
+
+@dataclass(slots=True)
+class OnboardedDevice:
+    """A listed device. Each step fills in its field, or sets `error`, which takes the device out of later steps.
+
+    Attributes:
+        declared: the spec of its CiscoDevice, if the repository has one.
+        is_imported: this run writes its data. Otherwise the repository's data is kept.
+    """
+
+    listed: ListedDevice
+    declared: JsonObject = field(default_factory=lambda: EMPTY)
+    endpoint: SshEndpoint | None = None
+    facts: DeviceFacts | None = None
+    is_imported: bool = False
+    comparison: Comparison | None = None
+    error: GitopsError | None = None
+
+    @property
+    def name(self) -> str:
+        return self.listed.name
+
+    @property
+    def port(self) -> int:
+        assert self.listed.port is not None, "combine_lists fills it in"
+        return self.listed.port
+
+    @property
+    def address(self) -> str:
+        """Host and port, for messages."""
+        host = self.listed.host
+        return f"[{host}]:{self.port}" if ":" in host else f"{host}:{self.port}"

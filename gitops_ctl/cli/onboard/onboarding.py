@@ -1,0 +1,222 @@
+"""The steps of one run, in an order in which every refusal comes before the first change."""
+
+import os
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Final
+
+import click
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.bootstrap.install import Tenant, build_sync
+from gitops_ctl.cli.checkout_cluster import read_checkout_cluster, record_checkout_cluster
+from gitops_ctl.cli.commands.bootstrap import parse_tenant
+from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.device_lists.model import DeviceList, combine_lists
+from gitops_ctl.cli.device_lists.nac_project import read_project_hosts
+from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.cli.onboard import installation
+from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
+from gitops_ctl.cli.onboard.comparison import wait_for_comparisons
+from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets, plan_value_secrets
+from gitops_ctl.cli.onboard.device_files import list_data_devices, write_device_files
+from gitops_ctl.cli.onboard.identity import list_declared_devices, match_devices, require_distinct_chassis
+from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE, choose_layout
+from gitops_ctl.cli.onboard.model import AccessOptions, OnboardedDevice
+from gitops_ctl.cli.onboard.publishing import CommitPlan, push_branch
+from gitops_ctl.cli.onboard.reading import read_devices
+from gitops_ctl.cli.onboard.repository import DraftRepository
+from gitops_ctl.cli.onboard.system import LiveState, choose_system
+from gitops_ctl.cli.output import confirm, echo
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.git.url import parse_url
+from gitops_ctl.local.progress import open_progress
+from gitops_ctl.nac.files import DirectoryFiles
+
+_LOCAL_INTERVAL: Final = "5s"
+"""A fetch from the same machine costs almost nothing."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class OnboardRequest:
+    """The options of `onboard`. `git_access` has those of `bootstrap` for the credentials of `url`."""
+
+    lists: tuple[DeviceList, ...]
+    port: int
+    access: AccessOptions
+    key: Path | None
+    timeout_s: float
+    path: str | None
+    namespace: str
+    kubeconfig: Path | None
+    context: str | None
+    url: str
+    image: str
+    git_access: Mapping[str, object]
+
+
+class Onboarding:
+    """One run. Creating it checks the options and the repository, and contacts nothing."""
+
+    def __init__(self, repository: DraftRepository, request: OnboardRequest) -> None:
+        self._repository, self._request = repository, request
+        self._system = choose_system(repository.checkout, kubeconfig=request.kubeconfig, context=request.context)
+        running = self._system.get_running_state()
+        fallback = (running.devices if running else "") or DEFAULT_NAMESPACE
+        self.layout = choose_layout(
+            repository.contents, namespace=request.namespace, path=request.path, fallback=fallback
+        )
+        self._commits = CommitPlan(
+            repository, inventory=self.layout.inventory, configs=self.layout.configs, key=request.key
+        )
+        self._tenant = self._build_tenant()
+        self._live = LiveState()
+        self._in_data = list_data_devices(repository)
+        self.devices = self._list_devices()
+
+    def run(self) -> str:
+        """Carry out all steps, and return the commit that the devices are compared with; nothing if none was read."""
+        if not self._request.access.confirmed and not sys.stdin.isatty():
+            raise click.UsageError("there is no terminal to ask in: pass --yes, and pin host keys with --known-hosts")
+        # The stored host keys are needed first. A system that has never run is not started for a login that fails.
+        if self._system.has_stored_state():
+            run_async(self._inspect_system())
+        if not (read := self.read_devices()):
+            return ""
+        files = self.draft_files(read)
+        secrets = self._plan_secrets(read)
+        self._confirm(files, secrets)
+        run_async(self._system.start(self.layout.namespace))
+        head = self.commit(files, read)
+        record_checkout_cluster(self._repository.checkout, self._system.build_record(self.layout.namespace))
+        if self._needs_push():
+            push_branch(self._repository, self._tenant.url)
+        run_async(self._compare(read, secrets, head))
+        self._warn_if_redirected()
+        return head
+
+    def _build_tenant(self) -> Tenant:
+        layout, request = self.layout, self._request
+        is_here = self._system.local is not None and not request.url
+        url = self._repository.checkout.as_uri() if is_here else request.url
+        if request.url:
+            parse_url(url, allow_file=True)
+        options = {"namespace": layout.namespace, "name": layout.sync, "url": url, "branch": self._repository.branch}
+        options |= {"path": layout.path, "service_account": layout.service_account, "policy_path": POLICY_PATH}
+        tenant = replace(parse_tenant({**request.git_access, **options}), source=layout.source)
+        return replace(tenant, interval=_LOCAL_INTERVAL) if is_here else tenant
+
+    def _list_devices(self) -> list[OnboardedDevice]:
+        repository, lists = self._repository, self._request.lists
+        contents = repository.contents
+        if not lists and contents.root is not None:
+            # A CiscoDevice is more exact than the host in the data, which may be a RESTCONF URL.
+            hosts = read_project_hosts(DirectoryFiles(repository.draft), contents.root)
+            new = tuple(device for device in hosts.devices if device.object_name not in contents.devices)
+            notes = hosts.notes if self._in_data - contents.devices.keys() else ()
+            lists = (list_declared_devices(contents.devices), DeviceList(new, notes))
+        listed = combine_lists(lists, default_port=self._request.port)
+        echo(*(f"note: {note}" for note in listed.notes), err=True)
+        devices = match_devices(listed.devices, contents.devices)
+        imported = [device for device in devices if device.listed.object_name not in self._in_data]
+        if imported and contents.root is not None:
+            repository.require_committed_data([device.listed.object_name for device in imported])
+        for device in imported:
+            device.is_imported = True
+        return devices
+
+    async def _inspect_system(self) -> None:
+        await self._system.start_if_stopped(self.layout.namespace)
+        self._live = await self._system.fetch_state(self._tenant)
+        followed = get_str(self._live.existing.source, "spec", "url")
+        # The local system can follow another checkout, to which nothing may be pushed.
+        is_ours = followed in self._repository.list_remotes() or (self._system.local is None and self._is_recorded())
+        if not self._request.url and followed and is_ours:
+            self._tenant = replace(self._tenant, url=followed)
+        if not self._tenant.url:
+            raise click.UsageError("a cluster needs --url, the address at which it reads this repository")
+        installation.require_usable(self._system, self._live, self._tenant, self.layout, self._request.image)
+
+    def _is_recorded(self) -> bool:
+        return read_checkout_cluster(self._repository.checkout) == self._system.build_record(self.layout.namespace)
+
+    def _needs_push(self) -> bool:
+        return self._tenant.url != self._repository.checkout.as_uri()
+
+    def read_devices(self) -> list[OnboardedDevice]:
+        """Verify the host keys, ask for the login, and return the devices that could be read."""
+        access = self._request.access
+        prepare_access(self.devices, access, {name: decode_secret(item) for name, item in self._live.secrets.items()})
+        with open_progress(sys.stderr) as progress:
+            run_async(read_devices(self.devices, parallel=get_parallel_sessions(access), progress=progress))
+        require_distinct_chassis(self.devices, self._repository.contents.devices)
+        return [device for device in self.devices if device.facts is not None]
+
+    def draft_files(self, devices: Sequence[OnboardedDevice]) -> dict[str, bytes]:
+        """Return the files to commit, apart from a new trust policy."""
+        write_device_files(self._repository, self.layout, devices, sync=build_sync(self._tenant))
+        return self._repository.list_changes()
+
+    def _plan_secrets(self, devices: Sequence[OnboardedDevice]) -> list[JsonObject]:
+        namespace, live = self.layout.namespace, self._live.secrets
+        configs = self._repository.list_secret_users(self.layout.configs)
+        values = plan_value_secrets(configs, live, os.environ, namespace=namespace)
+        return [*plan_login_secrets(devices, live, namespace=namespace), *values]
+
+    def _confirm(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> None:
+        if steps := list(self._describe_steps(files, secrets)):
+            echo("", "This will:", *(f"  - {step}" for step in steps), "", err=True)
+            if not self._request.access.confirmed:
+                confirm("Go on?", hint="in a script, pass --yes", err=True)
+
+    def _describe_steps(self, files: Mapping[str, bytes], secrets: Sequence[JsonObject]) -> Iterator[str]:
+        repository, live = self._repository, self._live
+        where = "the local system" if self._system.local else f"the cluster {live.host}"
+        yield from self._commits.describe()
+        if files:
+            places = sorted({name.partition("/")[0] + "/" * ("/" in name) for name in files})
+            yield f"commit {len(files)} files ({format_list(places)}) to the branch {repository.branch}"
+        if adopted := sorted(repository.adopted & files.keys()):
+            yield f"include your uncommitted {format_list(adopted)}"
+        if self._needs_push():
+            yield f"push that branch to {self._tenant.url}"
+        yield from self._system.describe_start()
+        if self._needs_installing():
+            yield f"install gitops-ctl into {where}, from {self._request.image}"
+        if not live.existing.source:
+            yield f"have {where} trust the last commit, and apply {self.layout.path or 'the repository'} from then on"
+            if enforced := list(repository.contents.list_enforced()):
+                yield f"enforce the committed data on {format_list(enforced)}, as their driftPolicy says"
+        if logins := [secret for secret in secrets if secret["type"] == "Opaque"]:
+            yield f"store the login for {len(logins)} hosts in {where}, not in Git"
+        for secret in (secret for secret in secrets if secret["type"] != "Opaque"):
+            yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
+
+    def _needs_installing(self) -> bool:
+        return self._system.local is None and not self._live.has_device_workers
+
+    def commit(self, files: Mapping[str, bytes], devices: Sequence[OnboardedDevice]) -> str:
+        """Make the signed commits, and return the last one."""
+        added = [device.name for device in devices if not device.declared] or [device.name for device in devices]
+        self._commits.commit(files, message=f"Onboard {format_list(added)}")
+        return run_git("rev-parse", "HEAD", directory=self._repository.checkout)
+
+    async def _compare(self, devices: Sequence[OnboardedDevice], secrets: Sequence[JsonObject], head: str) -> None:
+        async with connect(self._system.target) as client:
+            with open_progress(sys.stderr) as progress, open_checkout(self._repository.checkout) as checkout:
+                progress.update("setting up the comparison")
+                if self._needs_installing():
+                    await installation.install_product(
+                        client, image=self._request.image, namespace=self.layout.namespace
+                    )
+                await installation.follow_repository(client, checkout, self._tenant, self._live, secrets)
+                limit_s = self._request.timeout_s
+                await wait_for_comparisons(client, self._tenant, devices, head=head, limit_s=limit_s, progress=progress)
+
+    def _warn_if_redirected(self) -> None:
+        if (named := os.environ.get("KUBECONFIG")) and Path(named).absolute() != self._system.kubeconfig:
+            echo("warning: KUBECONFIG names another cluster; unset it for the commands in this directory", err=True)

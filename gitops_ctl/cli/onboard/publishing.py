@@ -1,0 +1,133 @@
+"""Makes the signed commits of a run, with the trust policy that they need."""
+
+import shutil
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+import pygit2
+
+from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.draft_commit import find_draft_refusal
+from gitops_ctl.cli.history import RevisionRange, open_checkout
+from gitops_ctl.cli.onboard.repository import DraftRepository
+from gitops_ctl.cli.policy_template import DEVICE_RULES, read_keys, render_initial_policy
+from gitops_ctl.cli.setup.policy_edits import add_rule
+from gitops_ctl.cli.setup.signed_commit import (
+    commit_files,
+    configure_signing,
+    get_own_key_path,
+    has_signing_key,
+    require_ssh_signing,
+)
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.json_value import JsonObject, get_list
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.trust.policy.model import POLICY_KIND
+from gitops_ctl.trust.policy.parser import load_policy
+
+
+class CommitPlan:
+    """What signing and the trust policy need. Creating it changes nothing; `commit` carries it out."""
+
+    def __init__(self, repository: DraftRepository, *, inventory: str, configs: str, key: Path | None) -> None:
+        """Raises Refused if nobody here could sign a commit that the policy accepts."""
+        self._repository, self._key = repository, key
+        file, checkout = repository.draft / POLICY_PATH, repository.checkout
+        self._policy = file.read_bytes() if file.exists() else b""
+        self._needs_signing = key is not None or not has_signing_key(checkout)
+        directories = {"CiscoDevice": inventory, "IOSXEConfig": configs}
+        self._rules = list(_list_missing_rules(self._policy, directories)) if self._policy else []
+        if not self._policy:
+            require_ssh_signing(checkout, key=key)
+        elif self._needs_signing and key is None and not get_own_key_path().exists():
+            hint = "pass your key of that policy with --key; a colleague adds one with `gitops-ctl trust add-person`"
+            message = "the repository has a trust policy, but Git has no key to sign with"
+            raise Refused(message, code=ErrorCode.USAGE, subject=POLICY_PATH, hint=hint)
+
+    def describe(self) -> Iterator[str]:
+        """Yield the steps that come before the commit, for confirmation."""
+        if not (self._repository.checkout / ".git").exists():
+            yield f"create a Git repository in {self._repository.checkout}"
+        if self._needs_signing:
+            key = self._key or get_own_key_path()
+            yield f"sign the commits of this repository with the {'' if key.exists() else 'new '}SSH key {key}"
+        if not self._policy:
+            yield f"write {POLICY_PATH}, by which only commits that you sign reach the devices"
+        for rule in self._rules:
+            verbs, kinds, roles = (", ".join(map(str, get_list(rule, name))) for name in ("verbs", "kinds", "roles"))
+            yield f"add a rule to {POLICY_PATH}: {verbs} on {kinds} for {roles}"
+
+    def commit(self, files: Mapping[str, bytes], *, message: str) -> None:
+        """Commit the files. If the first commit of a new repository fails, the directory is as it was."""
+        checkout = self._repository.checkout
+        is_new = not (checkout / ".git").exists()
+        try:
+            if is_new:
+                run_git("init", "--quiet", f"--initial-branch={self._repository.branch}", directory=checkout)
+            self._commit(dict(files), message)
+        except BaseException:
+            if is_new:
+                shutil.rmtree(checkout / ".git", ignore_errors=True)
+            raise
+
+    def _commit(self, files: dict[str, bytes], message: str) -> None:
+        checkout, policy = self._repository.checkout, self._policy
+        if not policy:
+            person = configure_signing(checkout, key=self._key)
+            people = [(person, entry) for entry in read_keys(person)]
+            files[POLICY_PATH] = render_initial_policy(
+                people, policy_path=POLICY_PATH, more_rules=DEVICE_RULES
+            ).encode()
+        elif self._needs_signing:
+            configure_signing(checkout, key=self._key)
+        for rule in self._rules:
+            policy = add_rule(policy, rule, policy_path=POLICY_PATH)
+        if self._rules or (policy and POLICY_PATH in files):
+            # A commit is verified by the policy of its parent.
+            files.pop(POLICY_PATH, None)
+            _commit_if_accepted(checkout, {POLICY_PATH: policy}, "Permit configuring devices")
+        if files:
+            _commit_if_accepted(checkout, files, message)
+
+
+def _list_missing_rules(text: bytes, directories: Mapping[str, str]) -> Iterator[JsonObject]:
+    """Yield rules for the verbs that nobody has. They go to those who may change the policy in any case."""
+    policy = load_policy(text, path=POLICY_PATH)
+    admins = policy.find_rule(path=POLICY_PATH, verb="trust", kind=POLICY_KIND)
+    for rule in DEVICE_RULES if admins else ():
+        kind, _, group = str(get_list(rule, "kinds")[0]).partition(".")
+        path = f"{directories[kind]}/device.yaml"
+        verbs = get_list(rule, "verbs")
+        if missing := [
+            verb for verb in verbs if not policy.find_rule(path=path, verb=str(verb), kind=GroupKind(group, kind))
+        ]:
+            assert admins is not None
+            yield {**rule, "verbs": missing, "roles": sorted(admins.roles)}
+
+
+def _commit_if_accepted(directory: Path, files: Mapping[str, bytes], message: str) -> None:
+    with open_checkout(directory) as checkout:
+        repository = checkout.repository
+        if not repository.head_is_unborn and POLICY_PATH in (tree := repository.head.peel(pygit2.Tree)):
+            index = pygit2.Index()
+            index.read_tree(tree)
+            for name, data in files.items():
+                index.add(pygit2.IndexEntry(name, repository.create_blob(data), pygit2.enums.FileMode.BLOB))
+            revisions = RevisionRange("HEAD..HEAD")
+            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+            if refusal := find_draft_refusal(
+                checkout, request, tree=str(index.write_tree(repository)), message=message
+            ):
+                raise refusal
+    commit_files(directory, files, message=message)
+
+
+def push_branch(repository: DraftRepository, url: str) -> None:
+    """Push the branch to where the cluster reads it, with the user's own access to Git."""
+    remote = repository.list_remotes().get(url, url)
+    hint = "the commit is made; get it onto that branch, by a pull request if need be, and run this command again"
+    refspec = f"HEAD:refs/heads/{repository.branch}"
+    run_git("push", "--quiet", "--", remote, refspec, directory=repository.checkout, hint=hint)

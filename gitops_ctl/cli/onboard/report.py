@@ -1,0 +1,166 @@
+"""The result of `onboard`: a table, what the switches lack, what was not imported, and the next command."""
+
+from collections.abc import Hashable, Iterable, Iterator, Sequence
+from typing import Final, TypeVar
+
+from gitops_ctl.cli.onboard.model import DeviceFacts, OnboardedDevice
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list, group_by_cause
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
+
+_COLUMNS: Final = ("DEVICE", "RELEASE", "SERIAL", "ROLLBACK", "IMPORTED", "COMPARISON", "MISSING ON THE SWITCH")
+_CANDIDATE: Final = "netconf-yang feature candidate-datastore"
+_AUTHORIZATION: Final = "aaa authorization exec default"
+_FAILURES: Final = {
+    ErrorCode.NETCONF_UNAVAILABLE: ("unreachable", "check its address, routes and access lists, and `netconf-yang`"),
+    ErrorCode.DEVICE_CREDENTIAL_REFUSED: ("login rejected", "onboard it in another run, with its own login"),
+    ErrorCode.SSH_SHA1_REQUIRED: ("needs SHA-1", "enable SHA-2 on it, or onboard it with --allow-ssh-sha1"),
+    ErrorCode.HOST_KEYS_INVALID: ("host key unknown", ""),
+}
+_REASONS: Final = {
+    "netconf-yang": "turns NETCONF on",
+    _CANDIDATE: "lets a switch undo a change that cuts it off; without it, enforcing needs allowUnconfirmedWrites",
+    _AUTHORIZATION: "gives the login its privilege level, which NETCONF needs",
+}
+T = TypeVar("T", bound=Hashable)
+
+
+def list_missing_commands(device: OnboardedDevice) -> list[str]:
+    """Return the commands that the switch needs, as far as its answer shows."""
+    if device.facts is not None:
+        return [*([] if device.facts.mode.has_rollback_timer else [_CANDIDATE]), *_list_missing_aaa(device.facts)]
+    message = device.error.message if device.error else ""
+    if "Connection refused" in message or "NETCONF subsystem was rejected" in message:
+        return ["netconf-yang"]
+    return [f"{_AUTHORIZATION} local"] if "access-denied" in message else []
+
+
+def _list_missing_aaa(facts: DeviceFacts) -> Iterator[str]:
+    """The methods are those of the login, so that the command locks nobody out."""
+    aaa = get_object(facts.imported.configuration, "aaa")
+    is_unread = any(path.startswith("/aaa/authorization") for path in facts.imported.unmapped)
+    if not aaa.get("new_model") or is_unread or _find_default(aaa, "authorization", "execs"):
+        return
+    methods = map(str, get_list(_find_default(aaa, "authentication", "logins"), "methods"))
+    words = [word if word == "local" else f"group {word}" for word in methods if word not in ("enable", "line", "none")]
+    yield f"{_AUTHORIZATION} {' '.join(words) or 'local'}"
+
+
+def _find_default(aaa: JsonObject, *path: str) -> JsonObject:
+    return next((item for item in get_objects(aaa, *path) if item.get("name") == "default"), {})
+
+
+def is_compared(device: OnboardedDevice) -> bool:
+    """Return True if the device is onboarded and the worker has compared it with Git."""
+    return device.comparison is not None and not device.comparison.problem
+
+
+def write_report(devices: Sequence[OnboardedDevice], *, commit: str, namespace: str, form: OutputFormat) -> None:
+    """Print the result. `commit` is empty if nothing was written."""
+    data: JsonObject = {"commit": commit, "namespace": namespace, "devices": [_build_entry(item) for item in devices]}
+    table = Table(_COLUMNS, tuple(map(_build_row, devices)), droppable=("SERIAL",))
+    is_text = form in (OutputFormat.TABLE, OutputFormat.WIDE)
+    if is_text:
+        echo(*_describe_left_out(devices), "")
+    write_result(
+        CommandResult("Onboarding", data, table, tuple(item.name for item in devices if item.facts)), form=form
+    )
+    if is_text:
+        echo(*_describe_problems(devices), *_describe_commands(devices), *_describe_next_steps(devices))
+
+
+def _build_entry(device: OnboardedDevice) -> JsonObject:
+    facts, comparison, error = device.facts, device.comparison, device.error
+    coverage = facts.coverage if facts and device.is_imported else None
+    return {
+        "name": device.name,
+        "address": device.listed.host,
+        "port": device.port,
+        "serial": facts.serial if facts else None,
+        "release": facts.profile.release if facts else None,
+        "platform": facts.profile.platform if facts else None,
+        "canRollBack": facts.mode.has_rollback_timer if facts else None,
+        "importedPercent": coverage.percent if coverage else None,
+        "notImported": list(coverage.lines) if coverage else [],
+        "differences": comparison.differences if comparison and is_compared(device) else None,
+        "notes": [*filter(None, (comparison.problem, *comparison.notes))] if comparison else [],
+        "missingCommands": [*list_missing_commands(device)],
+        "error": {"reason": error.reason, "message": error.message} if error else None,
+    }
+
+
+def _build_row(device: OnboardedDevice) -> tuple[str, ...]:
+    facts, missing = device.facts, "; ".join(list_missing_commands(device)) or "-"
+    if facts is None:
+        assert device.error is not None
+        return device.name, "-", "-", "-", "-", _FAILURES.get(device.error.code, ("not read",))[0], missing
+    differences = device.comparison.differences if device.comparison else 0
+    compared = f"{differences} difference{'s' * (differences > 1)}" if differences else "in sync"
+    return (
+        device.name,
+        facts.profile.release or "-",
+        facts.serial or "-",
+        "yes" if facts.mode.has_rollback_timer else "no",
+        f"{facts.coverage.percent} %" if device.is_imported else "data kept",
+        compared if is_compared(device) else "not compared",
+        missing,
+    )
+
+
+def _group(pairs: Iterable[tuple[T, str]]) -> dict[T, list[str]]:
+    groups: dict[T, list[str]] = {}
+    for key, name in pairs:
+        groups.setdefault(key, []).append(name)
+    return groups
+
+
+def _describe_left_out(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
+    groups = _group((item.facts.coverage.lines, item.name) for item in devices if item.facts and item.is_imported)
+    for left_out, names in groups.items():
+        if left_out:
+            yield from ("", f"Not imported, and left alone on {format_list(names)}:")
+            yield from (f"  {line}" for line in left_out)
+
+
+def _describe_problems(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
+    def list_messages(device: OnboardedDevice) -> Iterator[str]:
+        if device.error is not None:
+            yield _describe_error(device.error)
+        if device.facts is not None and not device.facts.serial:
+            yield "it reports no serial number; before enforcing, set physicalIdentity in its CiscoDevice"
+        if device.facts is not None and device.facts.profile.release_note:
+            yield device.facts.profile.release_note
+        if device.comparison is not None:
+            yield from filter(None, (device.comparison.problem, *device.comparison.notes))
+
+    if lines := group_by_cause((device.name, message) for device in devices for message in list_messages(device)):
+        yield from ("", *lines)
+
+
+def _describe_error(error: GitopsError) -> str:
+    hint = _FAILURES.get(error.code, ("", ""))[1] or error.hint
+    message = error.message.replace("credential Secret's login", "login").partition("; SHA-1 needs")[0]
+    return f"not onboarded: {message}; {hint}"
+
+
+def _describe_commands(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
+    for commands, names in _group((tuple(list_missing_commands(item)), item.name) for item in devices).items():
+        if commands:
+            yield from ("", f"Enter on {format_list(names)}, in configuration mode:")
+        for command in commands:
+            reason = next((text for start, text in reversed(_REASONS.items()) if command.startswith(start)), "")
+            yield from (f"  ! {reason}", f"  {command}")
+
+
+def _describe_next_steps(devices: Sequence[OnboardedDevice]) -> Iterator[str]:
+    compared = [device.comparison for device in devices if device.comparison and is_compared(device)]
+    yield from ("", f"{len(compared)} of {len(devices)} devices are compared with Git. Onboarding changes none. Next:")
+    if len(compared) < len(devices):
+        yield "  correct the above, and run the same command again"
+    if any(comparison.differences for comparison in compared):
+        yield "  gitops-ctl nac diff --observed           # the differences"
+    if compared:
+        yield "  gitops-ctl status                        # every device, at any time"
+        yield "  gitops-ctl commit --enforce -m MESSAGE   # after an edit of the data: review, sign and enforce it"

@@ -1,0 +1,191 @@
+"""Finds what a directory already has, and makes a draft of the next commit beside it.
+
+The draft is a temporary clone. So a failure leaves the directory as it was, and uncommitted edits stay uncommitted:
+committing one could change an enforced device. Only the first run takes the data as it is in the working tree.
+"""
+
+import posixpath
+import shutil
+import tempfile
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from gitops_ctl.api.names import GROUP, POLICY_PATH
+from gitops_ctl.cli.nac.options import resolve_files
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.documents.files.nac_data import is_data_file
+from gitops_ctl.documents.files.selection import select_files
+from gitops_ctl.documents.files.worktree import find_repository_root, read_entry, scan_worktree
+from gitops_ctl.documents.loader import Document, load
+from gitops_ctl.git.git_cli import list_git_ignored, read_local_git_section, run_git
+from gitops_ctl.nac.controllers.products import select_device_files
+from gitops_ctl.nac.export import find_source
+from gitops_ctl.nac.files import DirectoryFiles
+from gitops_ctl.nac.terraform import guess_root
+
+_KIND_MARKS: Final = (b"CiscoDevice", b"IOSXEConfig", b"Sync")
+_VARIABLE_FILES: Final = (".tfvars", ".tfvars.json")
+"""Terraform's variable files often hold passwords, so they are never added to Git."""
+
+
+@dataclass(frozen=True, slots=True)
+class RepositoryContents:
+    """The documents that matter to onboarding. `root` is the path of the data's project; None if there is no data."""
+
+    root: str | None
+    devices: Mapping[str, Document]
+    configs: tuple[Document, ...]
+    syncs: tuple[Document, ...]
+
+    def list_enforced(self) -> dict[str, Document]:
+        """Return the IOSXEConfigs that are written to their devices, by the name of the device."""
+        enforced = (item for item in self.configs if get_str(item.tree, "spec", "driftPolicy") == "revert")
+        return {get_str(item.tree, "spec", "deviceRef", "name"): item for item in enforced}
+
+
+@dataclass(frozen=True, slots=True)
+class DraftRepository:
+    """A checkout, which may not be a Git repository yet, and its draft.
+
+    Attributes:
+        head: the checked-out commit; empty if there is none.
+        adopted: uncommitted files of the user that the draft has.
+    """
+
+    checkout: Path
+    draft: Path
+    branch: str
+    head: str
+    contents: RepositoryContents
+    adopted: frozenset[str]
+
+    def list_changes(self) -> dict[str, bytes]:
+        """Return the files in which the draft differs from `head`.
+
+        Raises:
+            Refused: USAGE, writing one would overwrite an uncommitted edit.
+        """
+        names = _list_names(self.draft, "ls-files", "-z", "--others", "--modified")
+        changes = {
+            name: (self.draft / name).read_bytes() for name in sorted(names) if not name.endswith(_VARIABLE_FILES)
+        }
+        tracked = _list_names(self.draft, "ls-files", "-z")
+        edited = _list_names(self.checkout, "diff", "-z", "--name-only", "HEAD") if self.head else set()
+        for name in changes.keys() - self.adopted:
+            file = self.checkout / name
+            if file.exists() and (name in edited or name not in tracked) and file.read_bytes() != changes[name]:
+                message = "onboarding has to write this file, which has uncommitted changes; nothing was written"
+                hint = "commit them with `gitops-ctl commit`, or move the file away, and run this command again"
+                raise Refused(message, code=ErrorCode.USAGE, subject=str(file), hint=hint)
+        return changes
+
+    def list_remotes(self) -> dict[str, str]:
+        """Return the names of the checkout's remotes by URL."""
+        settings = read_local_git_section("remote", directory=self.checkout) if self.head else {}
+        return {url: name.removesuffix(".url") for name, url in settings.items() if name.endswith(".url")}
+
+    def list_secret_users(self, directory: str) -> list[JsonObject]:
+        """Return the draft's IOSXEConfigs in a directory that refer to Secrets."""
+        contents = ((file.name, file.read_bytes()) for file in (self.draft / directory).glob("*.yaml"))
+        return [
+            item.tree for name, data in contents if b"secretRefs:" in data for item in load(data, file=name).documents
+        ]
+
+    def require_committed_data(self, names: Collection[str]) -> None:
+        """Refuse to import a device that only uncommitted data has, since it would then be defined twice."""
+        if not self.contents.devices or not run_git("status", "--porcelain", directory=self.checkout):
+            return
+        project = resolve_files(DirectoryFiles(self.checkout), self.contents.root or "")
+        for device in (device for device in project.devices if device.object_name in names):
+            message = f"the data of {device.name} is not committed"
+            hint = "commit it with `gitops-ctl commit`, or remove it to have the device imported"
+            raise Refused(message, code=ErrorCode.USAGE, subject=str(device.origin), hint=hint)
+
+    def write(self, name: str, text: str) -> None:
+        """Write a file into the draft."""
+        (self.draft / name).parent.mkdir(parents=True, exist_ok=True)
+        (self.draft / name).write_text(text, encoding="utf-8")
+
+
+@contextmanager
+def open_draft(directory: Path) -> Iterator[DraftRepository]:
+    """Yield the repository that contains `directory`. An empty directory is a new repository of its own."""
+    directory = directory.resolve()
+    checkout = find_repository_root(directory) if any(directory.iterdir()) else directory
+    branch, head = _read_head(checkout)
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-onboard-") as temporary:
+        draft = Path(temporary).resolve()
+        settings = ("-c", "core.hooksPath=/dev/null", "-c", "core.autocrlf=false")
+        command = ("clone", "--quiet", "--shared", *settings, str(checkout), ".") if head else ("init", "--quiet")
+        run_git(*command, directory=draft)
+        contents = read_contents(draft)
+        adopted = frozenset(() if contents.devices else _adopt_working_tree(checkout, draft))
+        yield DraftRepository(checkout, draft, branch, head, read_contents(draft) if adopted else contents, adopted)
+
+
+def _read_head(checkout: Path) -> tuple[str, str]:
+    if not (checkout / ".git").exists():
+        return "main", ""
+    if not (branch := run_git("branch", "--show-current", directory=checkout)):
+        hint = "switch to the branch that the devices should follow"
+        raise Refused("no branch is checked out", code=ErrorCode.USAGE, subject=str(checkout), hint=hint)
+    return branch, run_git("for-each-ref", "--format=%(objectname)", f"refs/heads/{branch}", directory=checkout)
+
+
+def _list_names(directory: Path, *arguments: str) -> set[str]:
+    return set(run_git(*arguments, directory=directory).split("\0")) - {""}
+
+
+def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
+    """Copy the data, the device documents and the trust policy where they differ from the draft."""
+    contents = read_contents(checkout)
+    names = {POLICY_PATH, *(item.file for item in (*contents.devices.values(), *contents.configs, *contents.syncs))}
+    if contents.root is not None:
+        names.update(resolve_files(DirectoryFiles(checkout), contents.root).input_files)
+    for name in names:
+        file, copy = checkout / name, draft / name
+        if file.is_file() and not (copy.is_file() and copy.read_bytes() == file.read_bytes()):
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            shutil.copyfile(file, copy)
+            yield name
+
+
+def read_contents(root: Path) -> RepositoryContents:
+    """Find the data, CiscoDevices, resolved files and Syncs below a directory."""
+    entries = scan_worktree(root, excluded=frozenset(list_git_ignored(root)))
+    data_files: list[str] = []
+    documents: list[Document] = []
+    for entry in select_files(entries, path="", read=lambda entry: read_entry(entry, root=root)).files:
+        content = read_entry(entry, root=root)
+        if is_data_file(entry.path, content):
+            data_files.append(entry.path)
+        elif any(mark in content for mark in _KIND_MARKS):
+            documents += load(content, file=entry.path).documents
+    configs = tuple(item for item in documents if item.id.kind == "IOSXEConfig")
+    return RepositoryContents(
+        _find_project(DirectoryFiles(root), data_files, configs),
+        {item.id.name: item for item in documents if item.id.kind == "CiscoDevice"},
+        configs,
+        tuple(item for item in documents if item.id.group_kind == (GROUP, "Sync")),
+    )
+
+
+def _find_project(files: DirectoryFiles, data_files: list[str], configs: Iterable[Document]) -> str | None:
+    roots = {root for item in configs if (root := find_source(item.file, item.tree)) is not None}
+    if not roots:
+        own = select_device_files(files, data_files)
+        directories = {posixpath.dirname(name) for name in own}
+        roots = {guess_root(files, name, directories) for name in own}
+    if len(roots) > 1:
+        raise Refused(
+            f"the repository has several Network as Code projects: {format_list(sorted(root or '.' for root in roots))}",
+            code=ErrorCode.USAGE,
+            hint="add devices to one of them with `gitops-ctl nac import`, or onboard them in a new directory",
+        )
+    return next(iter(roots), None)

@@ -1,0 +1,104 @@
+"""Sets up commit signing in one repository, and commits files that a command has made."""
+
+import getpass
+import os
+from collections.abc import Mapping
+from contextlib import suppress
+from pathlib import Path
+
+import click
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
+
+from gitops_ctl.cli.output import echo
+from gitops_ctl.cli.policy_template import NamedKey, read_git_signing_key, read_keys
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.git.git_cli import SIGNING_HINT, read_git_config, run_git
+from gitops_ctl.local.certificates import write_private
+
+
+def get_own_key_path() -> Path:
+    """Return the file of the key that is created for a user who has none."""
+    return Path(os.environ.get("XDG_CONFIG_HOME") or Path.home() / ".config") / "gitops-ctl" / "signing-key"
+
+
+def require_ssh_signing(directory: Path, *, key: Path | None) -> None:
+    """Refuse a signing key that cannot be written into a new trust policy."""
+    if key is not None:
+        if "ssh" not in read_keys(NamedKey("", str(key)))[0]:
+            raise click.UsageError("--key takes an SSH key")
+    elif has_signing_key(directory) and read_git_config("gpg.format", directory=directory) != "ssh":
+        raise Refused(
+            "git signs with OpenPGP, whose certificate cannot be exported for you",
+            code=ErrorCode.USAGE,
+            hint="pass an SSH key with --key, or run `gitops-ctl trust init --key NAME=FILE` with the certificate",
+        )
+
+
+def has_signing_key(directory: Path) -> bool:
+    """Return True if Git has a key to sign with in `directory`."""
+    return bool(read_git_config("user.signingkey", directory=directory))
+
+
+def configure_signing(directory: Path, *, key: Path | None) -> NamedKey:
+    """Fill in the Git settings that a signed commit needs, for this repository only, and return who signs."""
+    require_ssh_signing(directory, key=key)
+    settings = {"commit.gpgSign": "true"}
+    if key is not None or not has_signing_key(directory):
+        settings |= {"gpg.format": "ssh", "user.signingKey": str((key or _ensure_own_key()).absolute())}
+    for name, value in (("user.name", "{}"), ("user.email", "{}@localhost")):
+        if not read_git_config(name, directory=directory):
+            settings[name] = value.format(_get_login())
+            echo(f"git has no {name}, so this repository uses {settings[name]}", err=True)
+    for name, value in settings.items():
+        run_git("config", "--local", name, value, directory=directory)
+    return read_git_signing_key(directory)
+
+
+def _get_login() -> str:
+    try:
+        return getpass.getuser()
+    except (KeyError, OSError):  # a container's user may have no name
+        return "first-person"
+
+
+def _ensure_own_key() -> Path:
+    file = get_own_key_path()
+    if not file.exists():
+        key = Ed25519PrivateKey.generate()
+        file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+        file.with_suffix(".pub").write_bytes(
+            key.public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH) + b"\n"
+        )
+        write_private(file, key.private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
+        echo(f"created the signing key {file}; back it up, and give it a passphrase with `ssh-keygen -p -f`", err=True)
+    return file
+
+
+def commit_files(directory: Path, files: Mapping[str, bytes], *, message: str) -> None:
+    """Write these files, and sign a commit of only them. If that fails or is interrupted, they are as before."""
+    before = {name: (directory / name).read_bytes() for name in files if (directory / name).exists()}
+    paths = ("--", *(f":(literal){name}" for name in files))
+    try:
+        for name, data in files.items():
+            (directory / name).parent.mkdir(parents=True, exist_ok=True)
+            (directory / name).write_bytes(data)
+        run_git("add", "--force", *paths, directory=directory)
+        run_git("commit", "--quiet", "-S", "-m", message, *paths, directory=directory, hint=SIGNING_HINT)
+    except BaseException:
+        with suppress(Refused):
+            run_git("reset", "--quiet", *paths, directory=directory)
+        for name in files:
+            _restore(directory, name, before.get(name))
+        raise
+
+
+def _restore(directory: Path, name: str, data: bytes | None) -> None:
+    with suppress(OSError):  # ends at the first directory that is not empty
+        if data is not None:
+            (directory / name).write_bytes(data)
+            return
+        (directory / name).unlink(missing_ok=True)
+        for parent in Path(name).parents[:-1]:
+            (directory / parent).rmdir()

@@ -1,0 +1,194 @@
+"""`onboard` up to its signed commit, against simulated switches. tests/e2e/test_onboard.py covers the cluster."""
+
+import io
+import json
+import socket
+
+import click
+import pytest
+import yaml
+
+from gitops_ctl.cli.main import run
+from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.cli.onboard.onboarding import Onboarding
+from gitops_ctl.cli.onboard.system import TargetSystem
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.local.simulators.iosxe import server as simulator
+from gitops_ctl.local.simulators.iosxe.server import SwitchServer
+from gitops_ctl.local.simulators.iosxe.switch import WRITABLE_RUNNING
+from tests.support.iosxe.nac_checkout import NacCheckout
+from tests.support.iosxe.onboarding import HASH, PASSWORD, ListedSwitches, become_new_user
+
+pytestmark = pytest.mark.slow
+SCRIPT = ("onboard", "--yes", "--username", "automation")
+OWN_DATA = (
+    "# ours\niosxe:\n  devices:\n    - name: sw1\n      host: {}\n      configuration: {{system: {{hostname: x}}}}\n"
+)
+
+
+@pytest.fixture
+def switches():
+    with SwitchServer(password=PASSWORD) as server:
+        yield ListedSwitches(server)
+
+
+@pytest.fixture
+def checkout(tmp_path, monkeypatch, capsys):
+    async def skip(*_):
+        pass
+
+    monkeypatch.setattr(TargetSystem, "start", skip)
+    monkeypatch.setattr(Onboarding, "_compare", skip)
+    return NacCheckout(become_new_user(tmp_path, monkeypatch), capsys)
+
+
+@pytest.fixture
+def logins(monkeypatch):
+    """The passwords that any switch was sent."""
+    sent, check = [], simulator._Login.check_auth_password
+    monkeypatch.setattr(
+        simulator._Login, "check_auth_password", lambda *arguments: sent.append(arguments[2]) or check(*arguments)
+    )
+    return sent
+
+
+def onboard(checkout, *arguments):
+    done = checkout.run(*SCRIPT, "-o", "json", *arguments)
+    assert done.out, done.err
+    return {device["name"]: device for device in json.loads(done.out)["devices"]}
+
+
+def git(checkout, *arguments):
+    return run_git(*arguments, directory=checkout.root)
+
+
+def assert_refused(checkout, done, code):
+    assert (done.code, done.err.count("error GC")) == (1, 1)
+    assert code.label in done.err
+    assert list(checkout.root.iterdir()) == []
+
+
+def test_switches_become_a_valid_signed_repository_and_are_only_read(checkout, switches):
+    switches_listed = switches.add("sw1", release="17.12"), switches.add("SW_2", capabilities=WRITABLE_RUNNING)
+    switches.by_name["sw1"].edit("<aaa><new-model xmlns='http://cisco.com/ns/yang/Cisco-IOS-XE-aaa'/></aaa>")
+    with socket.socket() as closed:
+        closed.bind(("127.0.0.1", 0))
+        found = onboard(checkout, f"off=127.0.0.1:{closed.getsockname()[1]}", *switches_listed)
+    assert {name: (item["release"], item["canRollBack"], item["missingCommands"]) for name, item in found.items()} == {
+        "off": (None, None, ["netconf-yang"]),
+        "sw1": ("17.12", True, ["aaa authorization exec default local"]),
+        "SW_2": ("17.18", False, ["netconf-yang feature candidate-datastore"]),
+    }
+    assert switches.list_requests() == {"get-config", "get", "close-session"}
+    device = yaml.safe_load((checkout.root / "clusters/network/inventory/sw-2.yaml").read_text())
+    assert device["spec"]["physicalIdentity"] == "FOC-SW_2"
+    assert checkout.check() == []
+    assert checkout.run("verify").code == 0
+    assert git(checkout, "status", "--porcelain") == ""
+    history = git(checkout, "log", "--patch")
+    assert (history.count("driftPolicy: report"), PASSWORD in history, HASH in history) == (2, False, False)
+
+
+def test_the_policy_lets_its_user_enforce_and_remove_devices(checkout, switches):
+    onboard(checkout, switches.add("sw1"))
+    checkout.edit("clusters/network/configs/sw1.yaml", "driftPolicy: report", "driftPolicy: revert")
+    checkout.edit("clusters/network/inventory/sw1.yaml", "driver: XE", "driver: XE\n  allowUnconfirmedWrites: true")
+    git(checkout, "commit", "-am", "Enforce")
+    git(checkout, "rm", "clusters/network/inventory/sw1.yaml", "clusters/network/configs/sw1.yaml")
+    git(checkout, "commit", "-m", "Remove")
+    assert checkout.run("verify").code == 0
+
+
+def test_a_second_run_adds_devices_and_leaves_edits_uncommitted(checkout, switches):
+    first = switches.add("sw1")
+    onboard(checkout, first)
+    (name,) = git(checkout, "grep", "-l", "name: users", "data").split()
+    checkout.edit(name, "name: users", "name: staff")
+    onboard(checkout, first, switches.add("sw2"))
+    assert git(checkout, "status", "--porcelain").split() == ["M", name]
+    assert "staff" not in git(checkout, "log", "--patch")
+    assert checkout.run("verify").code == 0
+    assert set(onboard(checkout)) == {"sw1", "sw2"}
+    assert git(checkout, "rev-list", "--count", "HEAD") == "2"
+
+
+def test_existing_data_is_kept_and_lists_the_devices(checkout, switches):
+    text = OWN_DATA.format(switches.add("sw1").partition("=")[2])
+    checkout.write({"data/ours.nac.yaml": text, "notes.txt": "not for Git"})
+    assert onboard(checkout)["sw1"]["importedPercent"] is None
+    assert checkout.read_files("data") == {"data/ours.nac.yaml": text}
+    assert git(checkout, "status", "--porcelain") == "?? notes.txt"
+    assert checkout.check() == []
+
+
+def test_a_repository_of_init_gets_its_rules_in_an_earlier_commit(checkout, switches):
+    assert checkout.run("init").code == 0
+    onboard(checkout, switches.add("sw1"))
+    assert git(checkout, "rev-list", "--count", "HEAD") == "3"
+    assert checkout.run("verify").code == 0
+    assert "namespace: gitops" in (checkout.root / "inventory/sw1.yaml").read_text()
+
+
+def test_nothing_is_committed_that_would_be_enforced(checkout, switches):
+    checkout.write({"data/ours.nac.yaml": OWN_DATA.format(switches.add("sw1").partition("=")[2])})
+    checkout.run("nac", "resolve", ".", "--write", "site/configs", "-n", "net", "--drift-policy", "revert")
+    done = checkout.run(*SCRIPT)
+    assert (done.code, "sw1" in done.err.partition("error")[2], (checkout.root / ".git").exists()) == (1, True, False)
+
+
+def test_a_wrong_password_is_tried_once(checkout, switches, logins, monkeypatch):
+    monkeypatch.setenv(PASSWORD_VARIABLE, "mistyped")
+    done = checkout.run(*SCRIPT, *(switches.add(f"sw{number}") for number in range(4)))
+    assert_refused(checkout, done, ErrorCode.DEVICE_CREDENTIAL_REFUSED)
+    assert (logins, "mistyped" in done.err) == (["mistyped"], False)
+
+
+def test_a_changed_host_key_stops_the_run_before_any_password(checkout, switches, logins, tmp_path):
+    (tmp_path / "known_hosts").write_bytes(SwitchServer().build_credentials()["known_hosts"])
+    done = checkout.run(*SCRIPT, "--known-hosts", str(tmp_path / "known_hosts"), switches.add("sw1"))
+    assert_refused(checkout, done, ErrorCode.DEVICE_HOST_KEY_REFUSED)
+    assert logins == []
+
+
+def test_one_chassis_under_two_addresses_is_refused(checkout, switches):
+    done = checkout.run(*SCRIPT, switches.add("sw1", serial="FOC1"), switches.add("sw2", serial="foc1"))
+    assert_refused(checkout, done, ErrorCode.DUPLICATE_IDENTITY)
+
+
+@pytest.mark.parametrize("clash", ["address", "name", "chassis"])
+def test_a_second_run_refuses_a_clash_with_an_onboarded_device(checkout, switches, clash):
+    first = switches.add("sw1")
+    commit = json.loads(checkout.run(*SCRIPT, "-o", "json", first).out)["commit"]
+    again = {
+        "address": first.replace("sw1", "sw2"),
+        "name": switches.add("sw2").replace("sw2", "sw1"),
+        "chassis": switches.add("sw3", serial="FOC-sw1"),
+    }
+    assert ErrorCode.DUPLICATE_IDENTITY.label in checkout.run(*SCRIPT, again[clash]).err
+    assert (git(checkout, "rev-parse", "HEAD"), git(checkout, "status", "--porcelain")) == (commit, "")
+
+
+def test_a_failed_signature_leaves_the_directory_empty(checkout, switches, tmp_path):
+    (tmp_path / "gitconfig").write_text('[gpg "ssh"]\nprogram = false\n')
+    assert_refused(checkout, checkout.run(*SCRIPT, switches.add("sw1")), ErrorCode.USAGE)
+
+
+@pytest.mark.parametrize(("answers", "sent"), [([False], []), ([True, False], [PASSWORD])])
+def test_a_terminal_confirms_the_host_keys_first_and_the_changes_last(
+    checkout, switches, logins, monkeypatch, answers, sent
+):
+    def confirm(*_, **__):
+        if not answers.pop(0):
+            raise click.Abort
+
+    monkeypatch.setattr("sys.stdin.isatty", lambda: True)
+    monkeypatch.setattr(click, "confirm", confirm)
+    assert run(["onboard", "-u", "automation", switches.add("sw1")]) == 130
+    assert (answers, logins, list(checkout.root.iterdir())) == ([], sent, [])
+
+
+def test_the_password_can_come_from_stdin_as_windows_writes_it(checkout, switches, monkeypatch):
+    monkeypatch.delenv(PASSWORD_VARIABLE)
+    monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(f"{PASSWORD}\r\n".encode("utf-8-sig"))))
+    assert onboard(checkout, "--password-file", "-", switches.add("sw1"))["sw1"]["error"] is None
