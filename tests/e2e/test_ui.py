@@ -119,7 +119,7 @@ async def test_the_overview_puts_the_failure_first_and_gives_each_wait_its_comma
         "gitops-ctl reconcile iosxeconfig/access-b1 -n campus",
     ]
     assert await browser.read_texts(".tiles b") == [
-        *("0 of 1 ready", "1 of 1 ready", "2 of 3 in sync", "0 of 0 finished", "0 open")
+        *("2 of 3 in sync", "0 of 1 ready", "1 of 1 ready", "0 of 0 finished", "0 open")
     ]
     await browser.send_devtools(
         "Browser.grantPermissions", permissions=["clipboardReadWrite", "clipboardSanitizedWrite"]
@@ -166,7 +166,7 @@ async def test_a_sync_lists_health_and_drift_and_its_diff_shows_no_secret_value(
         ("Secret/campus/site", "Current", "Changed by kubectl-edit /data/community", "clusters/campus/site.yaml"),
     ]
     before = await system.demo.client.get(resources.CONFIG_MAP.path("campus", "site"))
-    await browser.follow("Diff with Git")
+    await browser.follow("Compare Kubernetes objects")
     await check_page(browser, "diff")
     assert await browser.read_texts("#counts") == ["2 change, 7 same"]
     contact, community = await browser.read_texts(".diff")
@@ -177,29 +177,52 @@ async def test_a_sync_lists_health_and_drift_and_its_diff_shows_no_secret_value(
     assert await system.demo.client.get(resources.CONFIG_MAP.path("campus", "site")) == before
 
 
-async def test_devices_are_grouped_by_zone_and_a_hostile_description_stays_text(system: System) -> None:
+async def test_the_device_table_sorts_and_filters_and_only_a_healthy_switch_is_green(system: System) -> None:
     browser = system.browser
     await browser.open(f"{system.address}devices")
     await check_page(browser, "devices")
-    assert await browser.read_texts("main h2, .device b") == [
-        text for zone in "abc" for text in (f"Zone north / {zone}", f"campus/access-{zone}1")
+    rows = await browser.read_rows("#devices")
+    assert [(row["Device"].split()[0], row["State"], row["Reachable"], row["Release"]) for row in rows] == [
+        ("access-b1", "DriftDetected", "yes", "17.15"),
+        ("access-a1", "InSync", "yes", "17.12"),
+        ("access-c1", "InSync", "yes", "17.15"),
     ]
-    leaves = await browser.read_rows(".device")
-    leaf = leaves[-1]
-    assert leaf["Leaf"].endswith("/description")
-    assert (leaf["In Git"], leaf["On device"]) == (f"uplink of building {IN_GIT}", ON_DEVICE)
+    assert await browser.read_texts("#devices .True") == ["InSync"] * 2
+    await browser.follow("Release")
+    assert await browser.read_texts("#devices td:first-child b") == ["access-a1", "access-b1", "access-c1"]
+    await browser.type("input[name=q]", "north / a\n")
+    await browser.wait_until("location.search.includes('q=') && document.querySelectorAll('tbody tr').length === 1")
+    await browser.follow("access-a1")
+    await check_page(browser, "device-healthy")
+    assert await browser.read_texts("h1 .True, main .Unknown, main .False, .pending") == ["InSync"]
 
-    await browser.type("input[name=q]", "north / b\n")
-    await browser.wait_until("location.search && document.querySelectorAll('.device').length === 1")
-    await browser.follow("campus/access-b1")
+
+async def test_a_device_shows_its_drift_in_the_keys_of_the_data_and_a_hostile_value_stays_text(system: System) -> None:
+    browser = system.browser
+    await browser.open(f"{system.address}devices/campus/access-b1")
     await check_page(browser, "device")
-    rows = await browser.read_rows(".configuration")
-    assert rows[: len(leaves)] == leaves
-    assert (rows[len(leaves)]["Result"], rows[len(leaves)]["Signer"]) == ("Applied", NETWORK)
+    (line,) = [line for line in await browser.read_texts(".pending .data pre") if "alert(5)" in line]
+    assert line.startswith("~ interfaces.ethernets[")
+    assert line.endswith(f"-> uplink of building {IN_GIT}")
+    (write,) = await browser.read_rows(".writes")
+    assert (write["Result"], write["Signer"]) == ("Applied", NETWORK)
+    await browser.follow(write["Commit"])
+    await check_page(browser, "commit")
+    assert [row["Stage"] for row in await browser.read_rows("#progress")] == ["Applied"] * 3
+
+
+async def test_a_rejected_commit_has_a_page_with_what_it_would_change(system: System) -> None:
+    browser = system.browser
+    await browser.open(system.address)
+    await browser.follow(system.rejected[:12])
+    await check_page(browser, "commit-rejected")
+    assert await browser.read_texts("h1 .subject") == [f"Use VLAN 20 for servers {IN_SUBJECT}"]
+    assert f"{PLATFORM} lacks the role network" in (await browser.read_texts(".task p"))[0]
+    assert await browser.read_texts("#files code") == ["network/data/access.nac.yaml"]
 
 
 @pytest.mark.parametrize(
-    ("path", "status"), [("rollouts", 200), ("proposals", 200), ("other", 200), ("syncs/campus/%3Cimg%20src=x%3E", 404)]
+    ("path", "status"), [("rollouts", 200), ("proposals", 200), ("cluster", 200), ("syncs/campus/%3Cimg%20src=x%3E", 404)]
 )
 async def test_a_page_without_objects_is_a_whole_page(system: System, path: str, status: int) -> None:
     await system.browser.open(f"{system.address}{path}")
@@ -209,7 +232,7 @@ async def test_a_page_without_objects_is_a_whole_page(system: System, path: str,
 
 async def test_the_policy_forbids_inline_styles_and_markup_from_strings(system: System) -> None:
     browser = system.browser
-    await browser.open(f"{system.address}other")
+    await browser.open(f"{system.address}cluster")
     attempt = """
         const heading = document.querySelector('h1');
         heading.setAttribute('style', 'display: none');

@@ -14,11 +14,12 @@ from typing import Final
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.git.history import list_commits_between
+from gitops_ctl.git.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.source.restore import parse_evidence, parse_first_seen
 from gitops_ctl.trust.chain import VerdictCache
@@ -41,6 +42,7 @@ class CommitRow:
         ready: "True", "False" or "Unknown", for the color of the verdict.
         signer: who the signature or the reviews prove; never the author line, which anyone can write.
         note: the rule that allows the commit, or why it is not accepted.
+        merged: the commits that a merge brought in.
     """
 
     commit: str
@@ -53,6 +55,12 @@ class CommitRow:
     changes: str = ""
     note: str = ""
     is_merged: bool = False
+    merged: tuple[str, ...] = ()
+
+    @property
+    def commits(self) -> tuple[str, ...]:
+        """The commits to which the manager may attribute the changes of this one."""
+        return (self.commit, *self.merged)
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,6 +100,7 @@ class HistoryReader:
     def __init__(self, directories: Sequence[Path]) -> None:
         self._directories = directories
         self._cache: dict[str, tuple[object, History]] = {}
+        self._old: tuple[object, CommitRow | None] = None, None
 
     def read(self, obj: JsonObject, *, now: datetime) -> History:
         """Return the history of a GitSource; without a checkout, the commits that its status names."""
@@ -104,13 +113,34 @@ class HistoryReader:
                 key = (tip, source.spec, source.status)
                 known, history = self._cache.get(source.metadata.uid, (None, History(())))
                 if known != key:
-                    reviews = tuple(get_objects(obj, "status", "accepted", "reviewEvidence"))
-                    history = _verify_history(checkout, source, tip=tip, reviews=reviews, now=now)
+                    history = _read_newest(checkout, obj, tip=tip, now=now)
                     self._cache[source.metadata.uid] = key, history
                 return history
         except GitopsError as error:
             notice = f"Messages and signers are not shown, because {error.message}: {error.hint}."
             return History(_list_status_rows(source), notice)
+
+    def find(self, obj: JsonObject, prefix: str, *, now: datetime) -> CommitRow | None:
+        """Return the commit of a GitSource whose id starts with `prefix`. An old one needs its whole id."""
+        source = parse_git_source(obj)
+        row = next((row for row in self.read(obj, now=now).rows if row.commit.startswith(prefix)), None)
+        if row is not None or source.spec.trust is None:
+            return row
+        key, root = (prefix, source.spec, source.status), source.spec.trust.root.commit
+        if self._old[0] == key:
+            return self._old[1]
+        with suppress(GitopsError, ValueError), open_checkout(find_checkout(self._directories, obj)) as checkout:
+            store, tip = checkout.store, _select_tip(checkout.store, source, source.spec.trust)
+            if prefix == root:
+                return _build_root_row(store, root)
+            if len(prefix) == len(root) and store.contains(prefix) and is_ancestor(store, prefix, tip):
+                # Up to the tip, because a later recovery may have skipped it.
+                is_mainline = prefix in list_first_parents(store, tip, stop=root)
+                base = store.links(prefix).parents[0] if is_mainline else root
+                rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
+                self._old = key, next((row for row in rows if row.commit == prefix), None)
+                return self._old[1]
+        return None
 
 
 def _select_tip(store: ObjectStore, source: GitSource, trust: TrustSpec) -> str:
@@ -128,28 +158,43 @@ def _list_status_rows(source: GitSource) -> tuple[CommitRow, ...]:
     if observed is not None:
         rows[observed.revision] = CommitRow(observed.revision, "Waiting", "Unknown", note="the tip of the ref")
     if accepted is not None and (rejected is None or rejected.commit != accepted.revision):
-        rows[accepted.revision] = CommitRow(accepted.revision, "Accepted", "True")
+        rows[accepted.revision] = CommitRow(accepted.revision, "Accepted", "True", time=accepted.at)
     if rejected is not None:
         rows[rejected.commit] = _mark_rejected(CommitRow(rejected.commit, "", ""), source)
     return tuple(sorted(rows.values(), key=lambda row: ("Unknown", "False", "True").index(row.ready)))
 
 
-def _verify_history(
-    checkout: Checkout, source: GitSource, *, tip: str, reviews: tuple[JsonObject, ...], now: datetime
-) -> History:
+def _verify_range(checkout: Checkout, obj: JsonObject, *, base: str, tip: str, now: datetime) -> list[CommitRow]:
+    """Return the rows of the commits after `base`, newest first."""
+    source = parse_git_source(obj)
     trust, status, store = source.spec.trust, source.status, checkout.store
     assert trust is not None
-    root, base = trust.root.commit, _find_base(store, tip, root=trust.root.commit)
+    root, reviews = trust.root.commit, tuple(get_objects(obj, "status", "accepted", "reviewEvidence"))
     request = checkout.build_range_request(
         RevisionRange(f"{base}..{tip}", root), policy_path=trust.policy_path, now=now
     )
     # With the manager's evidence, a key that has expired since, or a merge by a forge, is judged as it was then.
     request = replace(request, first_seen=parse_first_seen(status), reviews=parse_evidence(reviews))
-    reports = list(report_history(store, request=request, cache=VerdictCache()))
     pending = set(list_commits_between(store, status.accepted.revision if status.accepted else root, tip))
-    rows = [_build_row(store, report, source, pending=pending) for report in reversed(reports[-MAX_ROWS:])]
-    if base == root and len(reports) <= MAX_ROWS:
-        rows.append(_add_message(store, CommitRow(root, "Root", "True", note="pinned, and trusted without a check")))
+    rows: list[CommitRow] = []
+    merged: list[str] = []
+    for report in report_history(store, request=request, cache=VerdictCache()):
+        row = _build_row(store, report, source, pending=pending)
+        rows.append(row if row.is_merged else replace(row, merged=tuple(merged)))
+        merged = [*merged, row.commit] if row.is_merged else []
+    return rows[::-1]
+
+
+def _build_root_row(store: ObjectStore, root: str) -> CommitRow:
+    return _add_message(store, CommitRow(root, "Root", "True", note="pinned, and trusted without a check"))
+
+
+def _read_newest(checkout: Checkout, obj: JsonObject, *, tip: str, now: datetime) -> History:
+    source, root = parse_git_source(obj), get_str(obj, "spec", "trust", "root", "commit")
+    status, base = source.status, _find_base(checkout.store, tip, root=root)
+    rows = _verify_range(checkout, obj, base=base, tip=tip, now=now)
+    is_whole = base == root and len(rows) <= MAX_ROWS
+    rows = [*rows, _build_root_row(checkout.store, root)] if is_whole else rows[:MAX_ROWS]
     shown = {row.commit for row in rows}
     unseen = [row for row in _list_status_rows(source) if row.commit not in shown]
     if status.observed is not None and status.observed.revision != tip:
@@ -187,9 +232,8 @@ def _build_row(store: ObjectStore, report: CommitReport, source: GitSource, *, p
 def _mark_rejected(row: CommitRow, source: GitSource) -> CommitRow:
     rejected = source.status.rejected
     assert rejected is not None
-    changes = f"{rejected.verb} {rejected.path}".strip()
-    signer = rejected.person or rejected.key
-    return replace(row, verdict=rejected.reason, ready="False", signer=signer, changes=changes, note=rejected.hint)
+    signer, note = rejected.person or rejected.key, describe_rejection(source.status.to_dict())
+    return replace(row, verdict=rejected.reason, ready="False", signer=signer, changes="", note=note)
 
 
 def _add_message(store: ObjectStore, row: CommitRow) -> CommitRow:

@@ -6,15 +6,26 @@ from urllib.parse import quote, urlencode
 
 from markupsafe import Markup, escape
 
+from gitops_ctl.cli.ui.snapshot import Snapshot
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube import resources
 
+CONTROLLER_KINDS: Final = (resources.NETWORK_CONTROLLER, resources.NETWORK_CONTROLLER_CONFIG)
+CLUSTER_KINDS: Final = (resources.TALOS_OPERATION, resources.TOPOLOGY_SOURCE, resources.CLUSTER_QUEUE)
+_LISTS: Final = {"proposals": (resources.PROPOSAL,), "controllers": CONTROLLER_KINDS, "cluster": CLUSTER_KINDS}
+"""The kinds whose objects have no page of their own."""
 _SECTIONS: Final = {
     resources.GIT_SOURCE.gvk.kind: "sources",
     resources.SYNC.gvk.kind: "syncs",
     resources.DEVICE.gvk.kind: "devices",
     resources.ROLLOUT.gvk.kind: "rollouts",
 }
+
+
+def list_sections(snapshot: Snapshot | None) -> list[str]:
+    """Return the tabs. Most networks use neither of the last two, so those show only with an object."""
+    used = [name for name in ("controllers", "cluster") if snapshot and any(map(snapshot.get_objects, _LISTS[name]))]
+    return ["", "devices", "sources", "syncs", "rollouts", "proposals", *used]
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,9 +50,8 @@ class Links:
             return self.format_path(_SECTIONS[kind], namespace, name)
         if kind == resources.IOSXE_CONFIG.gvk.kind:
             return self.format_path("devices", namespace, get_str(item, "device"))
-        return self.format_path(
-            "proposals" if kind == resources.PROPOSAL.gvk.kind else "other", q=f"{namespace}/{name}"
-        )
+        section = next(section for section, kinds in _LISTS.items() if kind in (one.gvk.kind for one in kinds))
+        return self.format_path(section, q=f"{namespace}/{name}")
 
     @staticmethod
     def is_web_address(url: str) -> bool:

@@ -1,20 +1,25 @@
 """The pages: each function collects the values of one template in `templates/ui/`."""
 
 from collections import Counter
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
 from gitops_ctl.cli.commands.diff import lacks_permissions
 from gitops_ctl.cli.rollout.reader import RolloutReader
 from gitops_ctl.cli.rollout.report import build_timelines
+from gitops_ctl.cli.ui.commit_page import build_commit
+from gitops_ctl.cli.ui.commit_progress import Activity, TrackedCommit
+from gitops_ctl.cli.ui.devices import DeviceRow, parse_order, sort_device_rows
+from gitops_ctl.cli.ui.links import CLUSTER_KINDS, CONTROLLER_KINDS
 from gitops_ctl.cli.ui.objects import fetch_declaring_files, list_object_rows
-from gitops_ctl.cli.ui.paging import PAGE_SIZE, ListPage, select_page
-from gitops_ctl.cli.ui.reader import ClusterState, ViewReader
-from gitops_ctl.cli.ui.snapshot import LISTED, Key, get_key
+from gitops_ctl.cli.ui.page_request import PageRequest, Values, describe_summary
+from gitops_ctl.cli.ui.paging import PAGE_SIZE, select_page
+from gitops_ctl.cli.ui.snapshot import LISTED, get_key
 from gitops_ctl.cli.ui.steps import Wait
-from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.core.json_value import JsonObject, get_int, get_str
+from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.resources import Resource
@@ -24,85 +29,9 @@ from gitops_ctl.rollout.explain.target import NEXT_RECONCILE
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.model import DiffAction
 
-OTHER_KINDS: Final = (
-    resources.NETWORK_CONTROLLER,
-    resources.NETWORK_CONTROLLER_CONFIG,
-    resources.TALOS_OPERATION,
-    resources.TOPOLOGY_SOURCE,
-    resources.CLUSTER_QUEUE,
-)
-_READINESS_ORDER: Final = {"False": 0, "True": 2}
+_ACTIVITY_ROWS: Final = 10
+_ACTIVITY_SOURCES: Final = 5
 _OPEN_PHASES: Final = ("", "Pending", "Open")
-
-Values = Mapping[str, object]
-
-
-@dataclass(frozen=True, slots=True)
-class PageRequest:
-    """The inputs of a page. `key` is the object in the path, if there is one."""
-
-    reader: ViewReader
-    state: ClusterState
-    key: Key
-    query: Mapping[str, str]
-
-    def get_summary(self, resource: Resource, key: Key | None = None) -> JsonObject:
-        """Return the summary of the page's object, or of the one with `key`.
-
-        Raises:
-            Forbidden: the user may not list the kind.
-            NotFound: there is no such object.
-        """
-        snapshot, (namespace, name) = self.state.snapshot, key or self.key
-        if resource in snapshot.forbidden:
-            raise Forbidden(f"you may not list {resource.plural}", hint="see the note above")
-        if (summary := snapshot.get_summaries(resource).get((namespace, name))) is None:
-            hint = "it may have been deleted, or be outside the namespace of `--namespace`"
-            raise NotFound(f"there is no {resource.gvk.kind} {namespace}/{name}", hint=hint)
-        return summary
-
-    def get_object(self, resource: Resource, key: Key | None = None) -> JsonObject:
-        """Like `get_summary`, for the object itself."""
-        return self.state.snapshot.get_objects(resource)[get_key(self.get_summary(resource, key))]
-
-    def select_summaries(self, items: Sequence[JsonObject]) -> ListPage[JsonObject]:
-        """Return the requested page of summaries, with those that are not ready first."""
-        ordered = sorted(items, key=lambda item: (_READINESS_ORDER.get(get_str(item, "ready"), 1), get_key(item)))
-        return select_page(ordered, self.query, _describe_summary)
-
-
-@dataclass(frozen=True, slots=True)
-class DeviceRow:
-    """A device with its configurations. `device` is None if only they name it."""
-
-    key: Key
-    zone: str
-    device: JsonObject | None
-    configs: tuple[JsonObject, ...]
-
-    @property
-    def difference_count(self) -> int:
-        return sum(get_int(config, "differenceCount") for config in self.configs)
-
-
-def _describe_summary(item: JsonObject) -> str:
-    return " ".join(("/".join(get_key(item)), get_str(item, "kind"), get_str(item, "reason")))
-
-
-def _list_device_rows(state: ClusterState) -> list[DeviceRow]:
-    devices = state.snapshot.get_summaries(resources.DEVICE)
-    configs: dict[Key, list[JsonObject]] = {}
-    for config in state.snapshot.list_summaries(resources.IOSXE_CONFIG):
-        configs.setdefault((get_str(config, "namespace"), get_str(config, "device")), []).append(config)
-    rows = [
-        DeviceRow(key, _format_zone(devices.get(key, {})), devices.get(key), tuple(configs.get(key, ())))
-        for key in {*devices, *configs}
-    ]
-    return sorted(rows, key=lambda row: (not row.zone, row.zone, row.key))
-
-
-def _format_zone(device: JsonObject) -> str:
-    return " / ".join(filter(None, (get_str(device, "region"), get_str(device, "zone"))))
 
 
 async def _build_overview(request: PageRequest) -> Values:
@@ -111,16 +40,30 @@ async def _build_overview(request: PageRequest) -> Values:
     unattended = [wait for wait in state.waits if not wait.steps]
     readiness = {
         resource.gvk.kind: Counter(get_str(item, "ready") for item in state.snapshot.list_summaries(resource))
-        for resource in (resources.GIT_SOURCE, resources.SYNC, resources.IOSXE_CONFIG, resources.ROLLOUT)
+        for resource in (resources.GIT_SOURCE, resources.SYNC, resources.ROLLOUT)
     }
+    configured = (row for row in state.devices.values() if row.configs)
+    readiness[resources.IOSXE_CONFIG.gvk.kind] = Counter(get_str(row.status, "ready") for row in configured)
     proposals = state.snapshot.list_summaries(resources.PROPOSAL)
     return {
-        "tasks": select_page(tasks, request.query, lambda wait: f"{_describe_summary(wait.item)} {wait.reason}"),
+        "tasks": select_page(tasks, request.query, lambda wait: f"{describe_summary(wait.item)} {wait.reason}"),
         "unattended": unattended[:PAGE_SIZE],
         "unattended_count": len(unattended),
         "readiness": readiness,
         "open_proposals": sum(get_str(item, "phase") == "Open" for item in proposals),
+        "activity": await _list_activity(request),
     }
+
+
+async def _list_activity(request: PageRequest) -> list[Activity]:
+    """Only the sources that moved last are read, because each costs a look into the checkouts."""
+    tracker, sources = request.state.commits, request.state.snapshot.get_objects(resources.GIT_SOURCE)
+    newest = sorted(sources, key=lambda key: get_str(sources[key], "status", "observed", "at"), reverse=True)
+    commits: list[TrackedCommit] = []
+    for key in newest[:_ACTIVITY_SOURCES]:
+        rows = (await request.reader.read_history(sources[key])).rows
+        commits += [tracker.track(key, row) for row in [row for row in rows if not row.is_merged][:_ACTIVITY_ROWS]]
+    return tracker.list_activity(commits, limit=_ACTIVITY_ROWS)
 
 
 async def _build_sources(request: PageRequest) -> Values:
@@ -129,13 +72,13 @@ async def _build_sources(request: PageRequest) -> Values:
 
 async def _build_source(request: PageRequest) -> Values:
     item = request.get_summary(resources.GIT_SOURCE)
-    syncs = request.state.snapshot.list_summaries(resources.SYNC)
-    own = [sync for sync in syncs if (get_str(sync, "namespace"), get_str(sync, "source")) == request.key]
+    history = await request.reader.read_history(request.get_object(resources.GIT_SOURCE))
     return {
         "item": item,
         "waits": request.state.list_waits(item),
-        "history": await request.reader.read_history(request.get_object(resources.GIT_SOURCE)),
-        "page": request.select_summaries(own),
+        "notice": history.notice,
+        "commits": [request.state.commits.track(request.key, row) for row in history.rows],
+        "page": request.select_summaries(request.list_syncs(request.key)),
     }
 
 
@@ -174,18 +117,27 @@ async def _build_diff(request: PageRequest) -> Values:
 
 
 async def _build_devices(request: PageRequest) -> Values:
-    page = select_page(_list_device_rows(request.state), request.query, lambda row: f"{'/'.join(row.key)} {row.zone}")
-    zones: dict[str, list[DeviceRow]] = {}
-    for row in page.rows:
-        zones.setdefault(row.zone, []).append(row)
-    return {"page": page, "zones": zones}
+    rows, order = list(request.state.devices.values()), parse_order(request.query.get("sort", ""))
+    page = select_page(sort_device_rows(rows, order), request.query, DeviceRow.describe)
+    states = Counter((get_str(row.status, "ready"), get_str(row.status, "state")) for row in sort_device_rows(rows))
+    return {
+        "page": replace(page, order=order),
+        "states": states,
+        "has_namespaces": len({row.key[0] for row in rows}) > 1,
+        "has_zones": any(row.zone for row in rows),
+    }
 
 
 async def _build_device(request: PageRequest) -> Values:
-    row = next((row for row in _list_device_rows(request.state) if row.key == request.key), None)
+    row = request.state.devices.get(request.key)
     if row is None:
-        row = DeviceRow(request.key, "", request.get_summary(resources.DEVICE), ())
-    return {"row": row, "waits": request.state.list_waits(row.device or {}, *row.configs)}
+        row = DeviceRow(request.key, request.get_summary(resources.DEVICE), ())
+    objects = (request.get_object(resources.IOSXE_CONFIG, get_key(config)) for config in row.configs)
+    return {
+        "row": row,
+        "waits": request.state.list_waits(row.device, *row.configs),
+        "shown": {get_key(obj)[1]: await request.reader.read_configuration(obj) for obj in objects},
+    }
 
 
 async def _build_rollouts(request: PageRequest) -> Values:
@@ -223,9 +175,9 @@ async def _build_proposals(request: PageRequest) -> Values:
     return {"page": request.select_summaries(current), "list_waits": request.state.list_waits}
 
 
-async def _build_others(request: PageRequest) -> Values:
-    items = request.state.snapshot.list_summaries(*OTHER_KINDS)
-    return {"page": request.select_summaries(items), "list_waits": request.state.list_waits}
+async def _build_cards(title: str, kinds: Sequence[Resource], request: PageRequest) -> Values:
+    items = request.state.snapshot.list_summaries(*kinds)
+    return {"title": title, "page": request.select_summaries(items), "list_waits": request.state.list_waits}
 
 
 @dataclass(frozen=True, slots=True)
@@ -245,7 +197,8 @@ class Page:
 
     @property
     def section(self) -> str:
-        return self.path.split("/")[1]
+        section = self.path.split("/")[1]
+        return "sources" if section == "commits" else section
 
 
 _OBJECT: Final = "{namespace}/{name}"
@@ -256,6 +209,7 @@ PAGES: Final = (
     Page("/", "overview", _build_overview, LISTED),
     Page("/sources", "sources", _build_sources, (resources.GIT_SOURCE,)),
     Page(f"/sources/{_OBJECT}", "source", _build_source, (resources.GIT_SOURCE, resources.SYNC)),
+    Page("/commits/{name}", "commit", build_commit, (resources.GIT_SOURCE, resources.IOSXE_CONFIG)),
     Page("/syncs", "syncs", _build_syncs, (resources.SYNC,)),
     Page(f"/syncs/{_OBJECT}", "sync", _build_sync, (resources.SYNC,)),
     # A diff costs a dry run for each object, so it is computed only on request.
@@ -265,5 +219,6 @@ PAGES: Final = (
     Page("/rollouts", "rollouts", _build_rollouts, _ROLLOUT_KINDS),
     Page(f"/rollouts/{_OBJECT}", "rollout", _build_rollout, _ROLLOUT_KINDS),
     Page("/proposals", "proposals", _build_proposals, (resources.PROPOSAL,)),
-    Page("/other", "other", _build_others, OTHER_KINDS),
+    Page("/controllers", "cards", partial(_build_cards, "Network controllers", CONTROLLER_KINDS), CONTROLLER_KINDS),
+    Page("/cluster", "cards", partial(_build_cards, "Migrations and scheduling", CLUSTER_KINDS), CLUSTER_KINDS),
 )

@@ -12,13 +12,17 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True)
 class ListPage(Generic[T]):
-    """One page of the rows that match `text`. `number` starts at 1, and `total` counts the rows of all pages."""
+    """One page of the rows that match `text`. `number` starts at 1, and `total` counts the rows of all pages.
+
+    `order` is the value of `sort` in the query, for a list that can be sorted.
+    """
 
     rows: Sequence[T]
     text: str
     number: int
     last: int
     total: int
+    order: str = ""
 
 
 def select_page(rows: Sequence[T], query: Mapping[str, str], describe: Callable[[T], str]) -> ListPage[T]:

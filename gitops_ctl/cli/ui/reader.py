@@ -1,15 +1,20 @@
 """Reads what the pages show. Nothing is read while no page is open."""
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.cli.commands.diff import DiffOptions, run_diff_with_client
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.manager_hint import fetch_manager_hint
-from gitops_ctl.cli.ui.commits import History, HistoryReader, find_checkout
+from gitops_ctl.cli.ui.changes import ShownChange, ShownConfiguration, show_configuration
+from gitops_ctl.cli.ui.commit_changes import CommitChanges, CommitChangesReader, CommitContent
+from gitops_ctl.cli.ui.commit_progress import CommitTracker
+from gitops_ctl.cli.ui.commits import CommitRow, History, HistoryReader, find_checkout
+from gitops_ctl.cli.ui.devices import DeviceRow, build_device_rows
 from gitops_ctl.cli.ui.objects import HealthReader, fetch_declaring_files
 from gitops_ctl.cli.ui.snapshot import Key, Snapshot, fetch_snapshot, get_key
 from gitops_ctl.cli.ui.steps import Wait
@@ -17,6 +22,7 @@ from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.core.errors import Forbidden, NotFound
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.sync.explain.model import Comparison
@@ -45,13 +51,21 @@ class ViewOptions:
         )
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class ClusterState:
     """A snapshot, what its objects wait for, and the warning about a manager that is not running."""
 
     snapshot: Snapshot
     waits: tuple[Wait, ...]
     manager_hint: str = ""
+
+    @cached_property
+    def devices(self) -> Mapping[Key, DeviceRow]:
+        return build_device_rows(self.snapshot)
+
+    @cached_property
+    def commits(self) -> CommitTracker:
+        return CommitTracker(self.snapshot)
 
     def list_waits(self, *items: JsonObject) -> list[Wait]:
         """Return the waits of these summaries that need a person."""
@@ -65,6 +79,7 @@ class ViewReader:
         self.client, self.options = client, options
         self.health = HealthReader(client)
         self._histories = HistoryReader(options.directories)
+        self._changes = CommitChangesReader(options.directories)
         self._state: tuple[float, ClusterState] | None = None
         self._state_lock, self._git_lock, self._diff_lock = asyncio.Lock(), asyncio.Lock(), asyncio.Lock()
 
@@ -87,6 +102,31 @@ class ViewReader:
     async def read_history(self, source: JsonObject) -> History:
         async with self._git_lock:
             return await asyncio.to_thread(self._histories.read, source, now=self.client.clock.wall())
+
+    async def read_commit(self, source: JsonObject, commit: str) -> CommitRow | None:
+        async with self._git_lock:
+            return await asyncio.to_thread(self._histories.find, source, commit, now=self.client.clock.wall())
+
+    async def read_commit_content(self, source: JsonObject, commit: str) -> CommitContent:
+        async with self._diff_lock:
+            return await asyncio.to_thread(self._changes.read, source, commit)
+
+    async def show_changes(self, changes: CommitChanges, specs: Sequence[DeviceSpec]) -> list[ShownChange]:
+        async with self._diff_lock:
+            return await asyncio.to_thread(lambda: [changes.show(spec) for spec in specs])
+
+    async def read_configuration(self, config: JsonObject) -> ShownConfiguration:
+        """Describe an IOSXEConfig. A snapshot lacks its data, so it is listed again: that needs no other permission.
+
+        Raises:
+            GitopsError: it is gone, or cannot be read.
+        """
+        namespace, name = get_key(config)
+        path = resources.IOSXE_CONFIG.path(namespace)
+        listed = await self.client.collect(path, keep=lambda obj: obj, field_selector=f"metadata.name={name}")
+        if not listed.items:
+            raise NotFound(f"there is no IOSXEConfig {namespace}/{name}", hint="it has just been deleted")
+        return await asyncio.to_thread(show_configuration, listed.items[0], now=self.client.clock.wall())
 
     async def read_diff(self, sync: JsonObject, source: JsonObject) -> Comparison:
         """Compare the accepted revision with the cluster, by dry runs. The work tree is never used.

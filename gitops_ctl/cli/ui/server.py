@@ -18,8 +18,10 @@ from typing import Final
 from aiohttp import web
 
 from gitops_ctl.cli.templating import read_asset, render_template
-from gitops_ctl.cli.ui.links import Links
-from gitops_ctl.cli.ui.pages import PAGES, Page, PageRequest, Values
+from gitops_ctl.cli.ui.commit_progress import get_stage_color
+from gitops_ctl.cli.ui.links import Links, list_sections
+from gitops_ctl.cli.ui.page_request import PageRequest, Values
+from gitops_ctl.cli.ui.pages import PAGES, Page
 from gitops_ctl.cli.ui.reader import ClusterState, ViewOptions, ViewReader
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError, Unavailable
@@ -140,6 +142,8 @@ async def _serve_page(reader: ViewReader, links: Links, page: Page, request: web
         view=page,
         state=state,
         links=links,
+        sections=list_sections(state.snapshot if state else None),
+        get_stage_color=get_stage_color,
         options=reader.options,
         forbidden=[kind for kind in page.kinds if state is not None and kind in state.snapshot.forbidden],
     )

@@ -10,10 +10,10 @@ from typing import Final
 from gitops_ctl.cli.cni_status import select_operations, summarize_operation
 from gitops_ctl.cli.network.status import summarize_controller, summarize_controller_config
 from gitops_ctl.cli.scheduling.status import queue_summary, source_summary
+from gitops_ctl.cli.ui.config_state import summarize_device_config
 from gitops_ctl.cli.ui.summaries import (
     mark_drift,
     summarize_device,
-    summarize_device_config,
     summarize_pull_request,
     summarize_source,
     summarize_sync,
@@ -90,7 +90,7 @@ class Snapshot:
             resources.GIT_SOURCE: summarize_source,
             resources.SYNC: summarize_sync,
             resources.DEVICE: summarize_device,
-            resources.IOSXE_CONFIG: summarize_device_config,
+            resources.IOSXE_CONFIG: lambda obj: summarize_device_config(obj, now=self.now),
             resources.ROLLOUT: lambda obj: rollout_summary(obj, self.get_upgrades(get_key(obj)[0])),
             resources.PROPOSAL: summarize_pull_request,
             resources.NETWORK_CONTROLLER: summarize_controller,

@@ -51,6 +51,7 @@ class Wait:
         item: the summary of the object.
         steps: empty if no person is needed: it progresses unattended, or waits for another object.
         is_failure: something went wrong, as opposed to a decision that is due.
+        commit: the commit that was rejected, or that failed.
     """
 
     item: JsonObject
@@ -59,6 +60,7 @@ class Wait:
     steps: tuple[Step, ...] = ()
     is_failure: bool = False
     since: str = ""
+    commit: str = ""
 
     @property
     def needs_file(self) -> bool:

@@ -4,7 +4,6 @@ from typing import Final
 
 from gitops_ctl.cli.cni_status import summarize_proposal
 from gitops_ctl.cli.commands.status import summarize_object
-from gitops_ctl.cli.iosxe.status import explain_config, summarize_config
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
@@ -65,11 +64,6 @@ def summarize_device(obj: JsonObject) -> JsonObject:
         "lockedBy": get_str(status, "topologyLock", "campaignName"),
         "conditions": get_objects(status, "conditions"),
     }
-
-
-def summarize_device_config(obj: JsonObject) -> JsonObject:
-    """Summarize an IOSXEConfig, with its plan and its last writes."""
-    return mark_drift({**explain_config(obj), **summarize_config(obj)})
 
 
 def mark_drift(summary: JsonObject) -> JsonObject:

@@ -6,6 +6,8 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP, ANNOTATION_ALLOW_PRUNE
+from gitops_ctl.cli.ui.config_state import PARTIAL, STALE
+from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.cli.ui.rollout_waits import list_rollout_waits
 from gitops_ctl.cli.ui.snapshot import LISTED, Snapshot, get_key
 from gitops_ctl.cli.ui.steps import FILE, Step, Wait, build_checkout_step, build_cluster_step
@@ -80,9 +82,7 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
     if item.get("suspend"):
         yield _build_suspended_wait(item, "gsrc")
     elif base := get_str(rejected, "recoverCommand").rpartition(" ")[2]:
-        undo = build_checkout_step("Undo it with one signed commit, and push:", "recover", "revert", base)
-        keep = build_checkout_step("Or keep it, as a person who may make that change:", "recover", "ratify", base)
-        yield replace(_build_wait(item, undo, keep, is_failure=True), message=_describe_rejection(rejected))
+        yield _build_rejection_wait(item, base)
     elif get_str(item, "ready") == "False":
         yield _build_wait(item, _build_retry_step(item, "gsrc"), is_failure=True)
     elif get_str(item, "ready") != "True":
@@ -92,14 +92,19 @@ def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
         yield _build_wait(item, step, cause=get_condition(item, "SourceStale") or EMPTY)
 
 
-def _describe_rejection(rejected: JsonObject) -> str:
-    """Return the facts without the advice, which makes up most of the condition's message and which the steps give."""
-    signer = get_str(rejected, "person") or get_str(rejected, "key")
-    commit = f"commit {get_str(rejected, 'commit')[:12]}{f' by {signer}' if signer else ''}"
-    change = f"{get_str(rejected, 'verb')} {get_str(rejected, 'path')}".strip()
-    return ": ".join(
-        filter(None, (f"{commit} is rejected and blocks all later ones", change, get_str(rejected, "rule")))
+def _build_rejection_wait(item: JsonObject, base: str) -> Wait:
+    """`recover` takes the last good commit, so each step says which commit is which."""
+    rejected = get_object(item, "rejected")
+    commit, signer = get_str(rejected, "commit"), get_str(rejected, "person") or get_str(rejected, "key")
+    text = (
+        f"Undo `{commit[:12]}` with one signed commit, and push. The command names the last good commit, to return to:"
     )
+    undo = build_checkout_step(text, "recover", "revert", base)
+    text = f"Or keep `{commit[:12]}`, as a person who may make that change:"
+    keep = build_checkout_step(text, "recover", "ratify", base)
+    start = f"commit {commit[:12]}{f' by {signer}' if signer else ''} is rejected and blocks all later ones"
+    message = ": ".join(filter(None, (start, describe_rejection(item))))
+    return replace(_build_wait(item, undo, keep, is_failure=True), message=message, commit=commit)
 
 
 def _list_sync_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
@@ -162,17 +167,31 @@ def _list_condition_waits(item: JsonObject) -> Iterator[Wait]:
 def _list_config_waits(item: JsonObject, snapshot: Snapshot) -> Iterator[Wait]:
     ready, grant = get_str(item, "ready"), get_object(item, "grant")
     if get_str(grant, "reason") == GrantReason.COMMIT_FAILED:
-        yield _build_wait(item, *_list_halt_steps(item, snapshot))
+        wait = _build_wait(item, *_list_halt_steps(item, snapshot))  # the steps give the advice of the message
+        yield replace(wait, message=wait.message.partition("; ")[0], commit=get_str(grant, "commit"))
     elif consents := tuple(_list_config_consent_steps(item)):
         yield _build_wait(item, *consents)
     elif ready == DRIFTED:
         text = "Commit the device's values, or set `driftPolicy: revert` to restore those of Git. To check again:"
         yield _build_wait(item, _build_retry_step(item, "iosxeconfig", text))
     elif ready == "False":
-        text = "Correct what the message names, or commit a revert. To try again now:"
-        yield _build_wait(item, _build_retry_step(item, "iosxeconfig", text), is_failure=True)
-    elif ready != "True":
+        yield _build_config_failure(item)
+    elif get_str(item, "reason") == STALE:
+        text = "Check that the network worker is running. To ask it for a check now:"
+        yield _build_wait(item, _build_retry_step(item, "iosxeconfig", text))
+    elif ready not in ("True", PARTIAL):
         yield _build_wait(item)
+
+
+def _build_config_failure(item: JsonObject) -> Wait:
+    outcome, commit = get_object(item, "outcome"), get_str(item, "grant", "commit")
+    if get_str(item, "state") != "RolledBack":
+        text = "Correct what the message names. To try again now:"
+        wait = _build_wait(item, _build_retry_step(item, "iosxeconfig", text), is_failure=True)
+        return replace(wait, commit=commit) if get_str(item, "phase") == "Failed" else wait
+    step = _build_retry_step(item, "iosxeconfig", "Commit a fix or a revert. To send the same change again:")
+    message = f"the change was rolled back: {get_str(outcome, 'message')}"
+    return Wait(item, get_str(outcome, "reason"), message, (step,), True, get_str(outcome, "at"), commit)
 
 
 def _list_halt_steps(item: JsonObject, snapshot: Snapshot) -> Iterator[Step]:

@@ -31,6 +31,16 @@ def an_outcome(result: str, generation: int = 1) -> dict[str, Any]:
     return {"generation": generation, "result": result, "at": MOMENT}
 
 
+def a_checked_config(name: str = "access-1", *, spec: Any = None, **status: Any) -> dict[str, Any]:
+    """An enforced configuration that its device had at the last check."""
+    config = a_config(
+        name, metadata={"namespace": "team-a", "generation": 1}, **{"driftPolicy": "revert", **(spec or {})}
+    )
+    facts = {"lastDeviceCheck": MOMENT, "deviceRelease": "17.15", "plan": a_plan(counts={})}
+    state = {"observedGeneration": 1, "phase": "InSync", "conditions": [a_condition(reason="InSync")]}
+    return {**config, "status": {**state, **facts, **status}}
+
+
 def a_full_config() -> dict[str, Any]:
     """An object with every field that one can have."""
     counts = {"create": 1, "update": 1, "remove": 1, "move": 1, "cli": 1}

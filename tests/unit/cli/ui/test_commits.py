@@ -96,3 +96,23 @@ def test_only_the_newest_commits_are_verified(scenario, monkeypatch):
     monkeypatch.setattr(commits, "FIRST_PARENTS", 2)
     tip = [commit(scenario, name) for name in "abc"][-1]
     assert [row.subject for row in read(scenario, tip).rows] == ["c", "b"]
+
+
+def test_a_commit_older_than_the_list_is_found_by_its_whole_id(scenario, monkeypatch):
+    monkeypatch.setattr(commits, "FIRST_PARENTS", 1)
+    old, _, tip = (commit(scenario, name) for name in "abc")
+    unpushed = commit(scenario, "d")
+    reader, source = HistoryReader([scenario.repo.path]), build_source(scenario, tip)
+    found = [reader.find(source, text, now=NOW) for text in (tip[:8], old, scenario.root.commit, unpushed, ABSENT)]
+    assert [row and (row.subject, row.verdict, row.signer) for row in found] == [
+        *(("c", "Accepted", "ann"), ("a", "Accepted", "ann"), ("root", "Root", ""), None, None)
+    ]
+
+
+def test_a_merge_stands_for_the_commits_that_it_brings_in(scenario):
+    scenario.repo.git("switch", "--quiet", "--create", "topic")
+    inner = commit(scenario, "inner")
+    scenario.repo.git("switch", "--quiet", "-")
+    scenario.repo.git("merge", "--quiet", "--no-ff", "topic")
+    merge = scenario.repo.git("rev-parse", "HEAD").strip()
+    assert [row.commits for row in read(scenario, merge).rows[:2]] == [(merge, inner), (inner,)]

@@ -1,9 +1,11 @@
 """The server of `ui` against the API server double: who gets an answer, what it reads, and how it fails."""
 
+import html
+import json
 import re
 import socket
 from contextlib import AsyncExitStack
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import aiohttp
@@ -12,7 +14,7 @@ from yarl import URL
 
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
-from gitops_ctl.cli.ui import reader
+from gitops_ctl.cli.ui import paging, reader
 from gitops_ctl.cli.ui.paging import PAGE_SIZE
 from gitops_ctl.cli.ui.reader import ViewOptions
 from gitops_ctl.cli.ui.server import serve_view
@@ -23,11 +25,12 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import ClusterConfig
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.faults import Fault
-from tests.support.api.documents import a_source, a_sync, an_entry, an_inventory
+from tests.support.api.documents import a_condition, a_source, a_sync, an_entry, an_inventory, with_status
 from tests.support.api.network_controllers import a_full_controller_config
 from tests.support.api.proposals import a_full_proposal
-from tests.support.iosxe.configs import a_full_config
+from tests.support.iosxe.configs import DIGEST, MOMENT, a_checked_config, a_config, a_full_config, an_outcome
 from tests.support.sync.harness import install_crds
+from tests.support.trust.scenario import TrustScenario, usual_team
 
 TOKEN = "0123456789abcdef"
 OPTIONS = ViewOptions(ClusterTarget(Path("/etc/site a.kubeconfig"), "north", ""))
@@ -54,14 +57,15 @@ class View:
 
 
 @pytest.fixture
-async def view(monkeypatch):
+async def view(monkeypatch, tmp_path):
     monkeypatch.setattr(reader, "FRESH_S", 0)
+    options = replace(OPTIONS, directories=(tmp_path / "repo",))
     async with AsyncExitStack() as stack:
         server = await stack.enter_async_context(FakeApiServer())
         client = await stack.enter_async_context(KubeClient(ClusterConfig(server.url), component="tests"))
         await client.create("/api/v1/namespaces", {"metadata": {"name": "team-a"}})
         await install_crds(client)
-        address = await stack.enter_async_context(serve_view(client, OPTIONS, port=0, token=TOKEN))
+        address = await stack.enter_async_context(serve_view(client, options, port=0, token=TOKEN))
         yield View(server, client, await stack.enter_async_context(aiohttp.ClientSession()), address)
 
 
@@ -105,7 +109,7 @@ async def test_pages_only_read_and_share_one_reading(view, monkeypatch):
     monkeypatch.setattr(reader, "FRESH_S", 3600)
     for path in ("sources", "sources/team-a/network", "syncs", "devices", "rollouts", "proposals"):
         await view.read(path)
-    assert a_full_controller_config()["status"]["drift"][0]["resource"] in await view.read("other")
+    assert a_full_controller_config()["status"]["drift"][0]["resource"] in await view.read("controllers")
     audit = view.server.api.audit
     assert {entry.verb for entry in audit} == {"get", "list"}
     assert sum(entry.resource == "gitsources" for entry in audit) == 1
@@ -121,7 +125,7 @@ async def test_a_kind_that_may_not_be_listed_is_named_and_one_that_is_not_instal
     view.server.script(verb="list", resource="syncs", count=99, fault=Fault.FORBIDDEN)
     assert re.findall(r"may not list <b>(.*)</b>", await view.read()) == ["syncs"]
     assert 'id="forbidden"' in await view.read("syncs/team-a/fabric", status=403)
-    assert 'id="forbidden"' not in await view.read("other")
+    assert 'id="forbidden"' not in await view.read("cluster")
 
 
 async def test_a_failed_reading_is_a_page_that_keeps_reloading(view):
@@ -149,10 +153,102 @@ async def test_a_configuration_without_a_device_has_a_page_without_its_pending_a
     config = a_full_config()
     config["status"]["attempt"] = "confirms-the-commit"
     await view.add(resources.IOSXE_CONFIG, config)
-    (link,) = re.findall(rf'href="/{TOKEN}/(devices/[^"]+)"', await view.read("devices"))
+    (link,) = set(re.findall(rf'href="/{TOKEN}/(devices/[^"]+)"', await view.read("devices")))
     page = await view.read(link)
-    assert config["status"]["drift"]["entries"][0]["pointer"] in page
+    assert f'href="/{TOKEN}/commits/{config["status"]["history"][0]["commit"]}"' in page
     assert "confirms-the-commit" not in page
+
+
+def read_cells(page, label):
+    cells = re.findall(rf'<td data-label="{label}"[^>]*>(.*?)</td>', page, re.DOTALL)
+    return [" ".join(html.unescape(re.sub("<[^>]+>", " ", cell)).split()) for cell in cells]
+
+
+def read_lines(page, form):
+    blocks = re.findall(rf'<div class="{form}">(.*?)</div>', page, re.DOTALL)
+    return [html.unescape(line) for block in blocks for line in re.findall("<pre[^>]*>(.*?)</pre>", block)]
+
+
+async def add_history(view, path):
+    """Add a source with a commit that rolled back on one of two devices, and with a rejected commit above it."""
+
+    def commit(name, by):
+        source = {"inline": {"vlan": {"vlans": [{"id": 30, "name": name}]}}}
+        files = {f"clusters/{device}.yaml": json.dumps(a_config(device, source=source)) for device in ("sw1", "sw2")}
+        return scenario.repo.commit(files, signer=usual_team()[by], message=f"<b>{name}</b>")
+
+    scenario = TrustScenario.begin(path, usual_team().policy())
+    _, failed, rejected = commit("users", "ann"), commit("guests", "ann"), commit("<i>", "eve")
+    refused = scenario.verify().refused
+    root = {"commit": scenario.root.commit, "policyDigest": scenario.root.policy_digest}
+    record = {"policyDigest": DIGEST, "keySetDigest": DIGEST, "root": root["commit"], "verifierVersion": "1"}
+    cause = {name: getattr(refused, name) for name in ("commit", "reason", "person", "path", "verb", "rule")}
+    source = with_status(
+        a_source(trust={"root": root}),
+        accepted={**record, "revision": failed, "at": MOMENT},
+        observed={"revision": rejected, "at": MOMENT},
+        rejected={**cause, "recoverCommand": refused.recover_command},
+        conditions=[a_condition(status="False", reason=refused.reason, message=refused.message)],
+    )
+    await view.add(resources.GIT_SOURCE, source)
+    lost = {**an_outcome("RolledBack"), "reason": "ManagementPathLost"}
+    for name, state, reason, status in (
+        ("sw1", "Granted", "RetryAllowed", {"outcome": lost, "history": [{**lost, "commit": failed}]}),
+        ("sw2", "Halted", "CommitFailed", {}),
+    ):
+        grant = {"generation": 1, "state": state, "reason": reason, "commit": failed}
+        await view.add(resources.IOSXE_CONFIG, a_checked_config(name, grant=grant, **status))
+    return failed, rejected
+
+
+@pytest.mark.slow
+async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path):
+    failed, _ = await add_history(view, tmp_path / "repo")
+    page = await view.read(f"commits/{failed[:8]}")
+    assert [read_cells(page, label) for label in ("Device", "Stage", "Why")] == [
+        *(["sw1", "sw2"], ["RolledBack", "Halted"], ["ManagementPathLost", "CommitFailed"])
+    ]
+    assert read_lines(page, "data") == ["~ vlan.vlans[id=30].name: users -> guests"]
+    assert "<b>guests" not in page
+    for path in (f"commits/{failed}", "sources/team-a/network", ""):
+        text = await view.read(path)
+        assert re.findall(r'badge (\w+)">(1 RolledBack|1 Halted)', text) == [
+            ("False", "1 RolledBack"),
+            ("False", "1 Halted"),
+        ]
+    assert 'badge True">Accepted' not in page
+    assert "RolledBack ManagementPathLost" in read_cells(await view.read("devices/team-a/sw1"), "Result")
+    for unknown in ("f" * 40, "HEAD", failed[:2]):
+        await view.read(f"commits/{unknown}", status=404)
+
+
+@pytest.mark.slow
+async def test_a_rejected_commit_shows_its_changes_and_who_lacks_which_role(view, tmp_path):
+    _, rejected = await add_history(view, tmp_path / "repo")
+    assert f'href="/{TOKEN}/commits/{rejected}"' in await view.read()
+    page = await view.read(f"commits/{rejected}")
+    assert read_cells(page, "Stage") == ["NotApplied"] * 2
+    assert read_lines(page, "data") == ["~ vlan.vlans[id=30].name: guests -> <i>"]
+    assert "<i>" not in page
+    assert "eve lacks the role author" in page
+    assert f"Undo <code>{rejected[:12]}</code>" in page
+
+
+@pytest.mark.slow
+async def test_a_commit_without_a_checkout_still_shows_how_far_it_got(view, tmp_path):
+    failed, _ = await add_history(view, tmp_path / "elsewhere")
+    page = await view.read(f"commits/{failed}")
+    assert read_cells(page, "Stage") == ["RolledBack", "Halted"]
+    assert 'id="checkout"' in page
+
+
+async def test_the_order_of_devices_holds_across_pages_and_filters(view, monkeypatch):
+    monkeypatch.setattr(paging, "PAGE_SIZE", 2)
+    for name in ("sw1", "sw2", "sw10", "core"):
+        await view.add(resources.IOSXE_CONFIG, a_checked_config(name))
+    page = await view.read("devices?sort=-name&q=sw")
+    (query,) = re.findall(r'rel="next" href="([^"]+)"', page)
+    assert read_cells(page + await view.read(f"devices{html.unescape(query)}"), "Device") == ["sw10", "sw2", "sw1"]
 
 
 @pytest.mark.slow

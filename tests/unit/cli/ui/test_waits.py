@@ -209,6 +209,13 @@ def test_a_proposal_on_a_plain_git_server_is_merged_by_its_commit():
     ]
 
 
+@pytest.mark.parametrize("rule", ["no rule", "rule 2 (verbs edit; roles network)"])
+def test_a_signer_is_not_said_to_lack_a_role_if_the_cause_is_another(rule):
+    rejected = {"person": "author", "rule": rule, "recoverCommand": f"gitops-ctl recover revert {COMMIT}"}
+    (wait,) = find_waits(failing(a_source(), "PathNotAuthorised", message="requires 2 people", rejected=rejected))
+    assert "lacks" not in wait.message
+
+
 def test_only_the_first_holds_become_tasks():
     assert len(find_waits(holding(*[{"reason": "ApplyRefused"}] * 50))) == 5
 

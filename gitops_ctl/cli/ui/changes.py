@@ -1,0 +1,51 @@
+"""Changes and configurations in the words of `nac diff`. This is CPU work, so call it in a thread."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
+from gitops_ctl.iosxe.explain.observation import read_observation
+from gitops_ctl.iosxe.explain.text import format_diff
+
+
+@dataclass(frozen=True, slots=True)
+class ShownChange:
+    """One change in two forms.
+
+    Attributes:
+        lines: in the keys of the data. Each starts with `+`, `-` or `~`, and a note with `!`.
+        commands: as IOS commands.
+    """
+
+    lines: tuple[str, ...]
+    commands: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class ShownConfiguration:
+    """What a write would send to a device, and all that Git declares for it as IOS commands."""
+
+    pending: ShownChange
+    intended: tuple[str, ...]
+
+
+def show_diff(diff: DeviceDiff) -> ShownChange:
+    """Return both forms of a diff."""
+    return ShownChange(tuple(format_diff(diff)), ())
+
+
+def show_configuration(obj: JsonObject, *, now: datetime) -> ShownConfiguration:
+    """Describe a whole IOSXEConfig."""
+    return ShownConfiguration(show_diff(read_observation(parse(IOSXEConfig, obj), now=now)), ())
+
+
+def group_changes(changes: Sequence[tuple[str, ShownChange]]) -> list[tuple[list[str], ShownChange]]:
+    """Group the devices that have the same change, the largest group first."""
+    groups: dict[ShownChange, list[str]] = {}
+    for device, change in changes:
+        groups.setdefault(change, []).append(device)
+    return sorted(((devices, change) for change, devices in groups.items()), key=lambda group: -len(group[0]))

@@ -1,0 +1,60 @@
+"""The inputs of a page."""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.cli.ui.paging import ListPage, select_page
+from gitops_ctl.cli.ui.reader import ClusterState, ViewReader
+from gitops_ctl.cli.ui.snapshot import Key, get_key
+from gitops_ctl.core.errors import Forbidden, NotFound
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.resources import SYNC, Resource
+
+_READINESS_ORDER: Final = {"False": 0, "True": 2}
+
+Values = Mapping[str, object]
+
+
+@dataclass(frozen=True, slots=True)
+class PageRequest:
+    """`key` is the object in the path, if there is one."""
+
+    reader: ViewReader
+    state: ClusterState
+    key: Key
+    query: Mapping[str, str]
+
+    def get_summary(self, resource: Resource, key: Key | None = None) -> JsonObject:
+        """Return the summary of the page's object, or of the one with `key`.
+
+        Raises:
+            Forbidden: the user may not list the kind.
+            NotFound: there is no such object.
+        """
+        snapshot, (namespace, name) = self.state.snapshot, key or self.key
+        if resource in snapshot.forbidden:
+            raise Forbidden(f"you may not list {resource.plural}", hint="see the note above")
+        if (summary := snapshot.get_summaries(resource).get((namespace, name))) is None:
+            hint = "it may have been deleted, or be outside the namespace of `--namespace`"
+            raise NotFound(f"there is no {resource.gvk.kind} {namespace}/{name}", hint=hint)
+        return summary
+
+    def get_object(self, resource: Resource, key: Key | None = None) -> JsonObject:
+        """Like `get_summary`, for the object itself."""
+        return self.state.snapshot.get_objects(resource)[get_key(self.get_summary(resource, key))]
+
+    def list_syncs(self, source: Key) -> list[JsonObject]:
+        """Return the summaries of the Syncs of a source."""
+        syncs = self.state.snapshot.list_summaries(SYNC)
+        return [sync for sync in syncs if (get_str(sync, "namespace"), get_str(sync, "source")) == source]
+
+    def select_summaries(self, items: Sequence[JsonObject]) -> ListPage[JsonObject]:
+        """Return the requested page of summaries, with those that are not ready first."""
+        ordered = sorted(items, key=lambda item: (_READINESS_ORDER.get(get_str(item, "ready"), 1), get_key(item)))
+        return select_page(ordered, self.query, describe_summary)
+
+
+def describe_summary(item: JsonObject) -> str:
+    """Return the text that the filter searches."""
+    return " ".join(("/".join(get_key(item)), get_str(item, "kind"), get_str(item, "reason")))
