@@ -222,7 +222,8 @@ async def test_a_rejected_commit_has_a_page_with_what_it_would_change(system: Sy
 
 
 @pytest.mark.parametrize(
-    ("path", "status"), [("rollouts", 200), ("proposals", 200), ("cluster", 200), ("syncs/campus/%3Cimg%20src=x%3E", 404)]
+    ("path", "status"),
+    [("rollouts", 200), ("proposals", 200), ("cluster", 200), ("syncs/campus/%3Cimg%20src=x%3E", 404)],
 )
 async def test_a_page_without_objects_is_a_whole_page(system: System, path: str, status: int) -> None:
     await system.browser.open(f"{system.address}{path}")

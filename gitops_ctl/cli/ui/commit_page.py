@@ -47,8 +47,9 @@ def _list_causes(
     request: PageRequest, source: Key, row: CommitRow, devices: Sequence[CommitDevice]
 ) -> list[JsonObject]:
     """Return the summaries of the objects that may keep the commit from its devices."""
-    if row.ready == "False" or row.verdict == "Waiting":
-        return [request.get_summary(resources.GIT_SOURCE, source)]
+    item = request.get_summary(resources.GIT_SOURCE, source)
+    if row.ready == "False" or row.verdict == "Waiting" or row.is_stale:
+        return [item]
     is_waiting = any(device.stage is Stage.WAITING for device in devices)
     return request.list_syncs(source) if is_waiting else []
 

@@ -69,7 +69,7 @@ class TrackedCommit:
     def ready(self) -> str:
         """The color of the verdict. To be accepted is no success while a device has failed, or waits."""
         is_open = any(get_stage_color(stage) in ("False", "Unknown") for stage, _ in self.stages)
-        return "neutral" if is_open and self.row.ready == "True" else self.row.ready
+        return "neutral" if (is_open or self.row.is_stale) and self.row.ready == "True" else self.row.ready
 
 
 @dataclass(frozen=True, slots=True)

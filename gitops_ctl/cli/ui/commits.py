@@ -14,6 +14,7 @@ from typing import Final
 from gitops_ctl.api.gitops.git_source import GitSource, TrustSpec
 from gitops_ctl.api.gitops.kinds import parse_git_source
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
+from gitops_ctl.cli.ui.config_state import find_stale_files
 from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
@@ -43,6 +44,7 @@ class CommitRow:
         signer: who the signature or the reviews prove; never the author line, which anyone can write.
         note: the rule that allows the commit, or why it is not accepted.
         merged: the commits that a merge brought in.
+        is_stale: it is in force, and its resolved files do not match its data.
     """
 
     commit: str
@@ -56,6 +58,7 @@ class CommitRow:
     note: str = ""
     is_merged: bool = False
     merged: tuple[str, ...] = ()
+    is_stale: bool = False
 
     @property
     def commits(self) -> tuple[str, ...]:
@@ -158,7 +161,7 @@ def _list_status_rows(source: GitSource) -> tuple[CommitRow, ...]:
     if observed is not None:
         rows[observed.revision] = CommitRow(observed.revision, "Waiting", "Unknown", note="the tip of the ref")
     if accepted is not None and (rejected is None or rejected.commit != accepted.revision):
-        rows[accepted.revision] = CommitRow(accepted.revision, "Accepted", "True", time=accepted.at)
+        rows[accepted.revision] = _mark_accepted(CommitRow(accepted.revision, "", "", time=accepted.at), source)
     if rejected is not None:
         rows[rejected.commit] = _mark_rejected(CommitRow(rejected.commit, "", ""), source)
     return tuple(sorted(rows.values(), key=lambda row: ("Unknown", "False", "True").index(row.ready)))
@@ -226,7 +229,14 @@ def _build_row(store: ObjectStore, report: CommitReport, source: GitSource, *, p
         return replace(row, verdict="Skipped", ready="Unknown")
     if report.refused is not None:  # for example, the status no longer has the reviews of an old merge
         row = replace(row, signer="", changes="", note=f"cannot be verified again in this checkout: {note}")
-    return replace(row, verdict="Accepted", ready="True")
+    return _mark_accepted(row, source)
+
+
+def _mark_accepted(row: CommitRow, source: GitSource) -> CommitRow:
+    accepted = source.status.accepted
+    is_in_force = accepted is not None and accepted.revision == row.commit
+    is_stale = is_in_force and bool(find_stale_files(source.status.to_dict()))
+    return replace(row, verdict="Accepted", ready="True", is_stale=is_stale)
 
 
 def _mark_rejected(row: CommitRow, source: GitSource) -> CommitRow:

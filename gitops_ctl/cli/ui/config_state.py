@@ -3,6 +3,7 @@
 from datetime import datetime
 from typing import Final
 
+from gitops_ctl.api.names import RESOLVED_FILES_STALE
 from gitops_ctl.cli.iosxe.status import summarize_config_state
 from gitops_ctl.cli.ui.summaries import DRIFTED, mark_drift
 from gitops_ctl.core.conditions import format_list, get_condition
@@ -12,7 +13,7 @@ from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.iosxe.worker.store import CHECK_TIME_REFRESH_S
 
 PARTIAL: Final = "Partial"
-"""A value of `ready`: what is compared is in sync, and nobody has to act."""
+"""A value of `ready`: what is compared is in sync, and nobody has to act on this object."""
 STALE: Final = "Stale"
 
 _SHOWN_FIELDS: Final = (
@@ -37,25 +38,35 @@ _NOT_CONTACTED: Final = frozenset(
 UNKNOWN_REACHABILITY: Final[JsonObject] = {"ready": "neutral", "text": "unknown"}
 
 
-def summarize_device_config(obj: JsonObject, *, now: datetime) -> JsonObject:
-    """Summarize an IOSXEConfig, with its plan and its last writes.
+def summarize_device_config(obj: JsonObject, *, now: datetime, source: JsonObject = EMPTY) -> JsonObject:
+    """Summarize an IOSXEConfig, with its plan and its last writes. `source` is the GitSource that it comes from.
 
     Beyond the keys of `status`, it has:
 
     - `state`: one word for the badge.
     - `reachability`: `ready` and `text` for another badge.
-    - `pending`: the number of changes that a write would send; None without a comparison with this spec.
+    - `pending`: the number of changes that a write would send; None if that is not known.
     """
     facts = {name: value for name, value in get_object(obj, "status").items() if name in _SHOWN_FIELDS}
     summary = mark_drift({**facts, **summarize_config_state(obj)})
     is_stale = _is_stale(obj, now)
     summary = {**summary, **_find_doubt(obj, get_str(summary, "ready"), is_stale=is_stale)}
+    if get_str(summary, "ready") in ("True", PARTIAL) and (cause := find_stale_files(get_object(source, "status"))):
+        summary = {**summary, "ready": PARTIAL, "reason": RESOLVED_FILES_STALE, "message": get_str(cause, "message")}
+    reachability = UNKNOWN_REACHABILITY if is_stale else _assess_reachability(obj)
+    is_outdated = is_stale or get_str(reachability, "ready") == "False"
     return {
         **summary,
         "state": _name_state(obj, summary),
-        "reachability": UNKNOWN_REACHABILITY if is_stale else _assess_reachability(obj),
-        "pending": _count_pending(obj),
+        "reachability": reachability,
+        "pending": (_count_pending(obj) or None) if is_outdated else _count_pending(obj),
     }
+
+
+def find_stale_files(source_status: JsonObject) -> JsonObject:
+    """Return the condition which says that the data of the accepted commit was edited without resolving it, if so."""
+    condition = get_condition(source_status, RESOLVED_FILES_STALE) or EMPTY
+    return condition if get_str(condition, "status") == "True" else EMPTY
 
 
 def _get_current(obj: JsonObject, field: str) -> JsonObject:

@@ -19,12 +19,13 @@ from gitops_ctl.cli.ui.summaries import (
     summarize_sync,
 )
 from gitops_ctl.core.errors import Forbidden, NotFound
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import Resource
 from gitops_ctl.rollout.explain.progress import rollout_summary
 from gitops_ctl.scheduling.queues.model import is_managed
+from gitops_ctl.trust.attribution.declared import parse_owner
 
 LISTED: Final = (
     resources.GIT_SOURCE,
@@ -90,7 +91,7 @@ class Snapshot:
             resources.GIT_SOURCE: summarize_source,
             resources.SYNC: summarize_sync,
             resources.DEVICE: summarize_device,
-            resources.IOSXE_CONFIG: lambda obj: summarize_device_config(obj, now=self.now),
+            resources.IOSXE_CONFIG: self._summarize_device_config,
             resources.ROLLOUT: lambda obj: rollout_summary(obj, self.get_upgrades(get_key(obj)[0])),
             resources.PROPOSAL: summarize_pull_request,
             resources.NETWORK_CONTROLLER: summarize_controller,
@@ -103,6 +104,11 @@ class Snapshot:
             resource.gvk.kind: {key: summarize(obj) for key, obj in self.get_objects(resource).items()}
             for resource, summarize in summarizers.items()
         }
+
+    def _summarize_device_config(self, obj: JsonObject) -> JsonObject:
+        owner, sources = parse_owner(obj), self.get_objects(resources.GIT_SOURCE)
+        source = sources.get((owner.namespace, owner.source), EMPTY) if owner else EMPTY
+        return summarize_device_config(obj, now=self.now, source=source)
 
     def _summarize_controller_config(self, obj: JsonObject) -> JsonObject:
         key = (get_key(obj)[0], get_str(obj, "spec", "controllerRef", "name"))

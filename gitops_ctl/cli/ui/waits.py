@@ -6,7 +6,7 @@ from dataclasses import replace
 from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_ALLOW_DRAIN, ANNOTATION_ALLOW_NODE_DROP, ANNOTATION_ALLOW_PRUNE
-from gitops_ctl.cli.ui.config_state import PARTIAL, STALE
+from gitops_ctl.cli.ui.config_state import PARTIAL, STALE, find_stale_files
 from gitops_ctl.cli.ui.rejections import describe_rejection
 from gitops_ctl.cli.ui.rollout_waits import list_rollout_waits
 from gitops_ctl.cli.ui.snapshot import LISTED, Snapshot, get_key
@@ -79,6 +79,11 @@ def _find_consent_step(item: JsonObject, message: str) -> Step | None:
 
 def _list_source_waits(item: JsonObject, _snapshot: Snapshot) -> Iterator[Wait]:
     rejected = get_object(item, "rejected")
+    if stale := find_stale_files(item):
+        step = build_checkout_step(f"Run the command that the message names, {_SIGN}. To check your clone:", "check")
+        yield _build_wait(item, step, cause=stale, is_failure=True)
+        if get_str(item, "reason") == get_str(stale, "reason") and not item.get("suspend"):
+            return
     if item.get("suspend"):
         yield _build_suspended_wait(item, "gsrc")
     elif base := get_str(rejected, "recoverCommand").rpartition(" ")[2]:
@@ -96,9 +101,7 @@ def _build_rejection_wait(item: JsonObject, base: str) -> Wait:
     """`recover` takes the last good commit, so each step says which commit is which."""
     rejected = get_object(item, "rejected")
     commit, signer = get_str(rejected, "commit"), get_str(rejected, "person") or get_str(rejected, "key")
-    text = (
-        f"Undo `{commit[:12]}` with one signed commit, and push. The command names the last good commit, to return to:"
-    )
+    text = f"Undo `{commit[:12]}` with a signed commit that returns to the last good one, `{base[:12]}`, and push:"
     undo = build_checkout_step(text, "recover", "revert", base)
     text = f"Or keep `{commit[:12]}`, as a person who may make that change:"
     keep = build_checkout_step(text, "recover", "ratify", base)
@@ -144,7 +147,7 @@ def _build_hold_step(item: JsonObject, entry: JsonObject) -> Step:
         words = ("consent", "recreate", uid[1], FILE, "--name", get_str(entry, "object").rpartition("/")[2])
         return build_checkout_step(f"To delete and recreate the object, write the consent, {_SIGN}:", *words)
     if reason == ErrorCode.FORBIDDEN.reason:
-        text = "Print the permissions that the Sync needs, review them, and pipe them to `kubectl apply -f -`:"
+        text = "Print the permissions that the Sync needs, review them, and pipe them to `kubectl apply --server-side --force-conflicts -f -`:"
         return build_cluster_step(text, "rights", name, namespace=namespace)
     text = f"{_describe_fix(reason)} Check the corrected checkout, {_SIGN}:"
     return build_cluster_step(text, "diff", name, namespace=namespace)

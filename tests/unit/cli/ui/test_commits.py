@@ -6,7 +6,7 @@ import pytest
 
 from gitops_ctl.cli.ui import commits
 from gitops_ctl.cli.ui.commits import HistoryReader
-from tests.support.api.documents import a_source, with_status
+from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.git.repositories import RepoBuilder
 from tests.support.iosxe.configs import DIGEST, MOMENT
 from tests.support.trust.scenario import NOW, TrustScenario, config_map, usual_team
@@ -107,6 +107,12 @@ def test_a_commit_older_than_the_list_is_found_by_its_whole_id(scenario, monkeyp
     assert [row and (row.subject, row.verdict, row.signer) for row in found] == [
         *(("c", "Accepted", "ann"), ("a", "Accepted", "ann"), ("root", "Root", ""), None, None)
     ]
+
+
+def test_only_the_commit_in_force_is_marked_for_stale_resolved_files(scenario):
+    tip = [commit(scenario, name) for name in "ab"][-1]
+    rows = read(scenario, tip, conditions=[a_condition(type="ResolvedFilesStale")]).rows
+    assert [row.is_stale for row in rows] == [True, False, False]
 
 
 def test_a_merge_stands_for_the_commits_that_it_brings_in(scenario):

@@ -4,11 +4,12 @@ from datetime import timedelta
 
 import pytest
 
+from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.cli.ui.devices import build_device_rows, parse_order, sort_device_rows
 from gitops_ctl.cli.ui.snapshot import Snapshot, get_key
 from gitops_ctl.cli.ui.waits import list_waits
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
-from tests.support.api.documents import a_condition, with_status
+from tests.support.api.documents import a_condition, a_source, with_status
 from tests.support.api.rollouts import a_device
 from tests.support.iosxe.configs import MOMENT, a_checked_config, a_plan, an_outcome
 
@@ -34,7 +35,7 @@ def lost(result):
 HALTED = {"generation": 1, "state": "Halted", "reason": "CommitFailed"}
 CASES = {
     "healthy": (a_checked_config(), "True InSync", "yes", 0),
-    "silent worker": (a_checked_config(lastDeviceCheck=LONG_AGO), "Unknown Stale", "unknown", 0),
+    "silent worker": (a_checked_config(lastDeviceCheck=LONG_AGO), "Unknown Stale", "unknown", None),
     "long interval": (
         a_checked_config(spec={"driftDetectInterval": "1h"}, lastDeviceCheck=LONG_AGO),
         "True InSync",
@@ -62,11 +63,11 @@ CASES = {
         ),
         *("Drifted DriftDetected", "yes", 3),
     ),
-    "unreachable": (failing("DeviceUnreachable", lastDeviceCheck=LONG_AGO), "False DeviceUnreachable", "no", 0),
-    "wrong password": (failing("DeviceCredentialRefused"), "False DeviceCredentialRefused", "login refused", 0),
+    "unreachable": (failing("DeviceUnreachable", lastDeviceCheck=LONG_AGO), "False DeviceUnreachable", "no", None),
+    "wrong password": (failing("DeviceCredentialRefused"), "False DeviceCredentialRefused", "login refused", None),
     "no credentials": (failing("CredentialsUnusable"), "False CredentialsUnusable", "unknown", 0),
     "rolled back": (lost("RolledBack"), "False RolledBack", "at last check", 0),
-    "cut off": (lost("Failed"), "False ManagementPathLost", "no", 0),
+    "cut off": (lost("Failed"), "False ManagementPathLost", "no", None),
     "halted": (failing("CommitFailed", grant=HALTED), "False Halted", "yes", 0),
 }
 
@@ -79,6 +80,16 @@ def test_a_switch_is_green_only_if_all_of_it_was_compared_recently(config, state
     assert (f"{row.status['ready']} {row.status['state']}", row.reachability["text"], row.pending) == (
         *(state, reachable, pending),
     )
+
+
+def test_no_switch_of_a_source_with_stale_resolved_files_is_green_and_only_the_source_has_a_task():
+    stale = a_condition(type="ResolvedFilesStale", reason="ResolvedFilesStale")
+    config = a_checked_config()
+    owner = "cluster/team-a/network/fabric:config.cisco.vk/IOSXEConfig:team-a/access-1"
+    config["metadata"]["annotations"] = {ANNOTATION_OWNER_ID: owner}
+    snapshot = take_snapshot(config, with_status(a_source(), conditions=[a_condition(), stale]))
+    assert [row.status["state"] for row in build_device_rows(snapshot).values()] == ["ResolvedFilesStale"]
+    assert [wait.steps[0].format_command() for wait in list_waits(snapshot)] == ["gitops-ctl check"]
 
 
 def test_the_worst_configuration_stands_for_its_switch():
