@@ -5,9 +5,9 @@ The results of queries are empty if Git is not installed.
 
 import os
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
-from typing import Final
+from typing import Any, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -50,14 +50,23 @@ def run_git(*arguments: str, directory: Path, hint: str = "") -> str:
     Raises:
         Refused: USAGE, with Git's message.
     """
+    return _run_git(arguments, directory, hint).decode(errors="replace").strip()
+
+
+def run_git_on_index(*arguments: str, directory: Path, index: Path, data: bytes = b"") -> bytes:
+    """Like `run_git`, with another index file, `data` as input, and the output as it is."""
+    return _run_git(arguments, directory, "", env={**os.environ, "GIT_INDEX_FILE": str(index)}, input=data)
+
+
+def _run_git(arguments: Sequence[str], directory: Path, hint: str, **options: Any) -> bytes:
     try:
-        process = subprocess.run(("git", *arguments), cwd=directory, capture_output=True, check=False)
+        process = subprocess.run(("git", *arguments), cwd=directory, capture_output=True, check=False, **options)
     except OSError as error:
         raise Refused(f"cannot run git: {error.strerror}", code=ErrorCode.USAGE, hint="install Git") from error
     if process.returncode:
         reason = " ".join(process.stderr.decode(errors="replace").split())[:500]
         raise Refused(f"git {arguments[0]} failed: {reason}", code=ErrorCode.USAGE, subject=str(directory), hint=hint)
-    return process.stdout.decode(errors="replace").strip()
+    return bytes(process.stdout)
 
 
 def _query_git(*arguments: str, directory: Path, environment: Mapping[str, str] | None = None) -> bytes:

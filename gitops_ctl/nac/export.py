@@ -124,6 +124,13 @@ def build_document(
     return {"apiVersion": CONFIG_API_VERSION, "kind": "IOSXEConfig", "metadata": metadata, "spec": spec}
 
 
+def is_edited_by_hand(obj: JsonObject) -> bool:
+    """Return True if the generated content of a resolved file is not what it was written with."""
+    spec = get_object(obj, "spec")
+    content = {key: spec[key] for key in ("source", "secretRefs", "cli") if key in spec}
+    return get_str(spec, "modelSource", "digest") != digest_bytes(canonical_json(content))
+
+
 def build_metadata(name: str, *, namespace: str, source: str, existing: JsonObject) -> dict[str, Any]:
     """Build the metadata of a resolved file, keeping that of `existing`."""
     metadata: dict[str, Any] = {"name": name}

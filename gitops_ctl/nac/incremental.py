@@ -113,6 +113,8 @@ class ChangedDevices(DeviceSelection):
         for path in inputs.data_files:
             content, known = _digest_read(files, "read_file", path), self._before.files.get(path)
             summaries[path] = known if known and known.content == content else _summarize(content, load(path))
+            if not (summaries[path].shared or summaries[path].devices):
+                files.contents.pop(path, None)  # a manifest among the data is no input
         model = [inputs.model] if inputs.model else []
         model_summary = _summarize("", model)
         self._current = _combine(summaries, model_summary, inputs)

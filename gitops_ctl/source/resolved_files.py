@@ -13,8 +13,7 @@ from typing import Final, TypeAlias
 import msgspec
 import structlog
 
-from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE
-from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
 from gitops_ctl.core.conditions import Condition, get_condition
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import NamespacedName
@@ -105,7 +104,7 @@ class ResolvedFilesChecker:
 
     def retry(self, key: NamespacedName, state: ResolvedFilesState) -> None:
         """Repeat a check that did not finish."""
-        if state.condition is not None and state.condition.reason == ErrorCode.CHECK_ENDED.reason:
+        if state.condition is not None and state.condition.reason == RESOLVED_FILES_UNCHECKED:
             self._enqueue(key, state)
 
     def _enqueue(self, key: NamespacedName, state: ResolvedFilesState) -> None:
@@ -143,7 +142,7 @@ def _build_condition(commit: str, report: StaleReport | None) -> Condition:
             "the comparison of the resolved files with the data stopped at a limit or failed; run "
             "`gitops-ctl verify` in a checkout, or `gitops-ctl reconcile` to try again"
         )
-        return Condition(RESOLVED_FILES_STALE, "Unknown", ErrorCode.CHECK_ENDED.reason, start + message)
+        return Condition(RESOLVED_FILES_STALE, "Unknown", RESOLVED_FILES_UNCHECKED, start + message)
     if report.messages:
         return Condition(RESOLVED_FILES_STALE, "True", RESOLVED_FILES_STALE, start + "; ".join(report.messages))
     return Condition(RESOLVED_FILES_STALE, "False", "UpToDate", f"{start}the resolved files match the data")

@@ -1,5 +1,6 @@
 """Network as Code: resolving and planning one large device, and resolving a fleet in one command."""
 
+import os
 import resource
 import shutil
 import subprocess
@@ -15,6 +16,8 @@ from gitops_ctl.iosxe.plan.diff import compute_plan
 from gitops_ctl.iosxe.plan.ownership import decode_ownership
 from gitops_ctl.nac.files import DirectoryFiles
 from tools.bench.figures import Figure, Report, Target
+
+PROGRAM = (sys.executable, "-m", "gitops_ctl")
 
 ACL_TEMPLATE = """\
 access_lists:
@@ -109,33 +112,73 @@ def measure_large_device(directory: Path, report: Report, *, counts: Sequence[in
     report.add(Figure(name, "µs", large, small, f"at {counts[0]}", target=Target(1.3, of_ratio=True)))
 
 
-def run_resolve(directory: Path) -> float:
+def run_command(directory: Path, *arguments: str, code: int = 0) -> tuple[float, str]:
+    """Return the CPU time of a command with its children, and its output. No cluster and no cache of the user is seen."""
+    home = directory.parent / "home"
+    environment = {"PATH": os.environ["PATH"], "HOME": str(home), "GIT_CONFIG_NOSYSTEM": "1"}
     before = resource.getrusage(resource.RUSAGE_CHILDREN)
-    command = [
-        sys.executable,
-        "-m",
-        "gitops_ctl",
-        "nac",
-        "resolve",
-        str(directory),
-        "--write",
-        str(directory / "resolved"),
-    ]
-    subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+    done = subprocess.run(
+        arguments, cwd=directory, env=environment, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False
+    )
     after = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime
+    assert done.returncode == code, done.stderr
+    return after.ru_utime + after.ru_stime - before.ru_utime - before.ru_stime, done.stdout
+
+
+def start_repository(directory: Path) -> None:
+    """Commit the directory with a trust policy, and set up signing."""
+    key = directory.parent / "key"
+    run_command(directory, "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", str(key))
+    run_command(directory, "git", "init", "--quiet")
+    identity = {"user.name": "network-author", "user.email": "network-author@example.net"}
+    for name, value in {**identity, "gpg.format": "ssh", "user.signingKey": str(key), "gc.auto": "0"}.items():
+        run_command(directory, "git", "config", name, value)
+    run_command(directory, *PROGRAM, "trust", "init")
+    run_command(directory, "git", "add", "--all")
+    run_command(directory, "git", "commit", "--quiet", "-S", "-m", "Start")
+
+
+def measure_edit(directory: Path, file: str, *, vlan: int) -> tuple[float, float]:
+    """Return the CPU time of `commit` for a new VLAN up to its question, and that of all of it for another one."""
+    text, used = (directory / file).read_text().partition("      configuration")[0], []
+    # Without a terminal, the command ends where it would ask.
+    for name, options, code in (("shown", (), 1), ("signed", ("--yes",), 0)):
+        (directory / file).write_text(
+            f"{text}      configuration: {{vlan: {{vlans: [{{id: {vlan}, name: {name}}}]}}}}\n"
+        )
+        seconds, output = run_command(directory, *PROGRAM, "commit", *options, code=code)
+        assert f"vlans[id={vlan}]" in output
+        assert "1 device differs" in output
+        used.append(seconds)
+    return used[0], used[1]
 
 
 def measure_fleet(directory: Path, report: Report, *, devices: int, rounds: int) -> None:
     """Each device has a file of its own, 48 ports from a template with an interface group, and 20 VLANs."""
-    device = "iosxe:\n  devices:\n    - {{name: sw{0}, device_groups: [ACCESS], variables: {{hostname: sw{0}}}}}\n"
+    device = (
+        "iosxe:\n  devices:\n    - name: sw{0}\n      device_groups: [ACCESS]\n      variables: {{hostname: sw{0}}}\n"
+    )
     files = {f"data/sw{number}.yaml": device.format(number) for number in range(devices)}
+    directory /= "checkout"
     write_files(
         directory, {**files, "ports.tftpl": ACCESS_TEMPLATE, "data/all.yaml": FLEET + list_vlans(20, "name: v{}")}
     )
-    used = []
-    for _ in range(rounds):
+    resolve = (*PROGRAM, "nac", "resolve", ".", "--write", "resolved", "-n", "campus", "--drift-policy", "revert")
+    full, first, edits = [], 0.0, []
+    for number in range(rounds):
         shutil.rmtree(directory / "resolved", ignore_errors=True)
-        used.append(run_resolve(directory))
+        full.append(run_command(directory, *resolve)[0])
         assert len(list((directory / "resolved").iterdir())) == devices
-    report.add(Figure(f"nac resolve --write, {devices} devices of 48 ports, CPU", "s", tuple(used)))
+        if not number:
+            start_repository(directory)
+            first = run_command(directory, *PROGRAM, "commit")[0]
+        run_command(directory, "git", "status", "--short")  # refreshes the index after all files were written again
+        edits.append(measure_edit(directory, "data/sw0.yaml", vlan=100 + number))
+    shown, signed = zip(*edits, strict=True)
+    against, tenth = "nac resolve --write", Target(0.1, of_ratio=True)
+    report.add(Figure(f"nac resolve --write, {devices} devices of 48 ports, CPU", "s", tuple(full)))
+    report.add(
+        Figure("commit of a one-device edit, until it asks, CPU", "s", shown, tuple(full), against, target=tenth)
+    )
+    report.add(Figure("the same with --yes, until it is signed, CPU", "s", signed, tuple(full), against))
+    report.add(Figure("the first commit command in a checkout, CPU", "s", (first,), tuple(full), against))

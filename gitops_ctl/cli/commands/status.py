@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import click
 
-from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE
+from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
 from gitops_ctl.cli.cni_status import is_acceptable, list_migration_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 _REFRESH_S = 1.0
 _CHECK_WAIT_S = 20.0
 """How long to wait for the manager to compare the resolved files of a new commit with its data."""
-_READY_BY_RESOLVED_FILES = {RESOLVED_FILES_STALE: "False", ErrorCode.CHECK_ENDED.reason: "Unknown"}
+_READY_BY_RESOLVED_FILES = {RESOLVED_FILES_STALE: "False", RESOLVED_FILES_UNCHECKED: "Unknown"}
 _COLUMNS = ("KIND", "NAMESPACE", "NAME", "READY", "REASON", "REVISION", "SINCE", "MESSAGE")
 
 

@@ -367,7 +367,7 @@ async def test_stale_resolved_files_are_reported_and_hold_up_nothing(lab: Lab):
     resolved = "{apiVersion: v1, kind: ConfigMap, metadata: {name: r, annotations: {config.cisco.vk/nac-source: ..}}}"
     first = lab.repo.commit({"clusters/r.yaml": resolved}, signer=lab.team["ann"])
     assert ((await lab.look())["ResolvedFilesStale"]["reason"], lab.in_force) == ("CheckingResolvedFiles", first)
-    assert await answer(None, "CheckEnded") == ("Unknown", "CheckEnded")
+    assert await answer(None, "ResolvedFilesUnchecked") == ("Unknown", "ResolvedFilesUnchecked")
     await lab.look()
     assert await answer(StaleReport(("stale",), "kept"), "ResolvedFilesStale") == ("False", "ResolvedFilesStale")
     second = lab.commit()

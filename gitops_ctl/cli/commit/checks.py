@@ -1,0 +1,116 @@
+"""Refuse a draft that is invalid, that would discard an edit, or that the trust policy would reject."""
+
+import tempfile
+from collections.abc import Sequence
+from contextlib import chdir
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+import click
+
+from gitops_ctl.cli.commit.draft import Draft
+from gitops_ctl.cli.draft_commit import find_draft_refusal
+from gitops_ctl.cli.history import Checkout, RevisionRange
+from gitops_ctl.cli.nac.updates import DirectoryUpdate
+from gitops_ctl.cli.output import echo
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import GitopsError, Refused
+from gitops_ctl.documents.files.selection import CONTROL_DIRECTORY
+from gitops_ctl.documents.loader import load
+from gitops_ctl.git.history import is_ancestor, list_first_parents
+from gitops_ctl.git.tree import PathChange, find_entry
+from gitops_ctl.nac.export import is_edited_by_hand
+from gitops_ctl.nac.files import ProjectFiles
+from gitops_ctl.trust.chain import RangeRequest, VerdictCache
+from gitops_ctl.trust.history_report import report_history
+from gitops_ctl.trust.verdict import CommitRefused
+
+
+def require_no_lost_edits(files: ProjectFiles, updates: Sequence[DirectoryUpdate], draft: Draft) -> None:
+    """Refuse to overwrite configuration that was typed into a resolved file and is in no commit."""
+    for path in (path for update in updates for path in update.plan.changed if path in draft.edited):
+        if any(is_edited_by_hand(document.tree) for document in load(files.read_file(path), file=path).documents):
+            raise Refused(
+                "the configuration in this resolved file was edited by hand, and resolving would discard that",
+                code=ErrorCode.NAC_RESOLVED_STALE,
+                subject=path,
+                hint="make the change in the data instead, and restore this file with `git restore`",
+            )
+
+
+def check_draft(draft: Draft, updates: Sequence[DirectoryUpdate], changes: Sequence[PathChange]) -> None:
+    """Run `gitops-ctl check` on the draft's files, unless it only edits data, which resolving has validated."""
+    validated = {path for update in updates for path in update.project.input_files}
+    validated.update(path for update in updates for path in update.plan.changed if path not in draft.edited)
+    if all(change.path in validated for change in changes):
+        return
+    from gitops_ctl.cli.commands.check import check  # noqa: PLC0415 - it loads the rules of all domains
+
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
+        draft.index.run("checkout-index", "--all", f"--prefix={directory}/")
+        Path(directory, CONTROL_DIRECTORY).mkdir(exist_ok=True)  # marks the top of the repository
+        # What a deletion breaks is in other files.
+        paths = ["."] if any(change.new is None for change in changes) else [change.path for change in changes]
+        with chdir(directory):
+            if check.main(["--no-cache", "--", *paths], standalone_mode=False):
+                raise click.exceptions.Exit(1)
+
+
+@dataclass(frozen=True, slots=True)
+class TrustCheck:
+    """Verifies a commit on HEAD. `request` is None if the repository has no trust policy."""
+
+    checkout: Checkout
+    request: RangeRequest | None
+
+    @classmethod
+    def build(cls, checkout: Checkout, parent: str, *, policy_path: str) -> "TrustCheck":
+        if find_entry(checkout.store, checkout.store.links(parent).tree, policy_path) is None:
+            echo(
+                f"warning: no cluster accepts this commit without {policy_path}; see `gitops-ctl trust init`", err=True
+            )
+            return cls(checkout, None)
+        revisions = RevisionRange(f"{parent}..{parent}")
+        return cls(checkout, checkout.build_range_request(revisions, policy_path=policy_path, now=SystemClock().wall()))
+
+    def require_accepted_history(self, base: str) -> None:
+        """Refuse if a commit after `base` is rejected, because that blocks every later one."""
+        request, store = self.request, self.checkout.store
+        if request is None or not base or not store.contains(base) or not is_ancestor(store, request.root.commit, base):
+            return
+        try:
+            if not list_first_parents(store, request.tip, stop=base):
+                return
+        except GitopsError:  # the branch has not caught up with `base`; its merge or rebase will be verified
+            return
+        for report in report_history(store, request=replace(request, accepted=base), cache=VerdictCache()):
+            if report.refused and not report.refused.is_pending:
+                raise Refused(
+                    f"the earlier commit {report.commit[:12]} is rejected, and so would this one be: "
+                    f"{report.refused.message}",
+                    code=report.refused.code,
+                    hint="if the cluster has seen it, run `gitops-ctl recover revert` or `recover ratify`; "
+                    "otherwise take it back with `git reset --soft`",
+                )
+
+    def require_accepted_draft(self, draft: Draft, message: str) -> None:
+        """Refuse if the commit would be rejected from the key that Git signs with."""
+        if self.request is not None:
+            refusal = find_draft_refusal(self.checkout, self.request, tree=draft.tree, message=message)
+            if refusal is not None and refusal.is_pending:
+                echo(f"note: the commit will wait: {refusal.message}; {refusal.hint}")
+            _raise_rejection(refusal)
+
+    def require_accepted(self, commit: str) -> None:
+        """Refuse a signed commit that is rejected after all, such as for an expired certificate."""
+        if self.request is not None:
+            request = replace(self.request, tip=commit, now=SystemClock().wall())
+            *_, report = report_history(self.checkout.store, request=request, cache=VerdictCache())
+            _raise_rejection(report.refused)
+
+
+def _raise_rejection(refusal: CommitRefused | None) -> None:
+    if refusal is not None and not refusal.is_pending:
+        message = f"nothing was committed, because the trust policy would reject it: {refusal.message}"
+        raise Refused(message, code=refusal.code, hint=refusal.hint)

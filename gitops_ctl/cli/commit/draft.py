@@ -1,0 +1,108 @@
+"""Build the commit that the working tree and its resolved files would make, without touching the index or a file."""
+
+import os
+import shutil
+import tempfile
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+
+from gitops_ctl.cli.history import Checkout
+from gitops_ctl.cli.nac.updates import DirectoryUpdate
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.git.git_cli import run_git_on_index
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """An unsigned commit on `parent` that no branch refers to.
+
+    Attributes:
+        edited: the files in which the working tree or the index differs from the parent, and that are included.
+        left_out: the untracked files that are not included.
+        index: a temporary index that holds `tree`.
+    """
+
+    parent: str
+    tree: str
+    commit: str
+    edited: frozenset[str]
+    left_out: tuple[str, ...]
+    index: "DraftIndex"
+
+
+@dataclass(frozen=True, slots=True)
+class DraftIndex:
+    """A copy of the checkout's index."""
+
+    checkout: Path
+    file: Path
+
+    def run(self, *arguments: str, lines: Iterable[str] = ()) -> list[str]:
+        """Run Git on the copy. Input and output are separated by NUL."""
+        data = b"".join(os.fsencode(line) + b"\0" for line in lines)
+        output = run_git_on_index(*arguments, directory=self.checkout, index=self.file, data=data)
+        return [os.fsdecode(line) for line in output.removesuffix(b"\n").split(b"\0") if line]
+
+
+def require_plain_head(checkout: Checkout) -> str:
+    """Return HEAD, unless a commit on it would have to be a first commit or end a merge."""
+    repository = checkout.repository
+    if repository.is_bare or repository.head_is_unborn:
+        hint = "start with `gitops-ctl onboard`, or with `gitops-ctl init`"
+        raise Refused("this is no checkout with a commit", code=ErrorCode.USAGE, subject=str(checkout.path), hint=hint)
+    if Path(repository.path, "MERGE_HEAD").exists():
+        hint = "end it with `git commit -S` or `git merge --abort`; `gitops-ctl nac resolve` rewrites resolved files"
+        raise Refused("a merge is in progress", code=ErrorCode.USAGE, subject=str(checkout.path), hint=hint)
+    return checkout.commit("HEAD")
+
+
+@contextmanager
+def build_draft(
+    checkout: Checkout, parent: str, updates: Sequence[DirectoryUpdate], *, resolved: Collection[str]
+) -> Iterator[Draft]:
+    """Yield a draft of what `git commit -a` takes, with the new data files and the planned resolved files.
+
+    Other untracked files stay out, because a checkout often holds device lists and passwords.
+
+    Args:
+        resolved: the resolved files that exist now.
+    """
+    with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
+        index = DraftIndex(checkout.path, Path(directory, "index"))
+        if (original := Path(checkout.repository.path, "index")).exists():
+            shutil.copy2(original, index.file)  # Git compares the times of files with that of the index
+        if conflicts := index.run("ls-files", "-z", "--unmerged"):
+            hint = "resolve the conflict and `git add` the file"
+            raise Refused("a file has a conflict", code=ErrorCode.USAGE, subject=conflicts[0].split("\t")[1], hint=hint)
+        needed = {path for update in updates for path in update.project.input_files}.union(resolved)
+        untracked = set(index.run("ls-files", "-z", "--others", "--exclude-standard"))
+        index.run("add", "--update")
+        index.run("update-index", "--add", "-z", "--stdin", lines=sorted(untracked & needed))
+        _require_tracked(needed.difference(index.run("ls-files", "-z")))
+        edited = frozenset(index.run("diff-index", "--cached", "--name-only", "--no-renames", "-z", parent))
+        for update in updates:
+            _stage(checkout, index, update.plan.created | update.plan.changed, update.plan.removed)
+        (tree,) = index.run("write-tree")
+        (commit,) = index.run("commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
+        yield Draft(parent, tree, commit, edited, tuple(sorted(untracked - needed)), index)
+
+
+def _require_tracked(missing: Collection[str]) -> None:
+    if missing:
+        raise Refused(
+            "the configuration depends on files that Git ignores, so the commit would be stale",
+            code=ErrorCode.NAC_RESOLVED_STALE,
+            subject=format_list(sorted(missing)),
+            hint="add them with `git add --force`, or move them out of the data",
+        )
+
+
+def _stage(checkout: Checkout, index: DraftIndex, contents: Mapping[str, bytes], removed: Sequence[str]) -> None:
+    entries = [f"100644 {checkout.repository.create_blob(data)}\t{path}" for path, data in contents.items()]
+    entries += [f"0 {'0' * 40}\t{path}" for path in removed]
+    if entries:
+        index.run("update-index", "-z", "--index-info", lines=entries)

@@ -1,0 +1,108 @@
+"""`gitops-ctl follow`: follow a commit device by device until it has landed or stopped."""
+
+from collections import Counter
+from collections.abc import Sequence
+from functools import partial
+from pathlib import Path
+from typing import Any, Final
+
+import click
+
+from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.follow.follower import CommitFollower, FollowRequest
+from gitops_ctl.cli.follow.steps import FollowResult, Step, decide_result
+from gitops_ctl.cli.history import Checkout, open_checkout
+from gitops_ctl.cli.manager_hint import fetch_manager_hint
+from gitops_ctl.cli.nac.stale import find_stale_in_commit
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.git.history import is_ancestor
+from gitops_ctl.iosxe.explain.progress import Stage
+
+_VERDICTS: Final = {
+    FollowResult.LANDED: "has landed",
+    FollowResult.NOT_WRITTEN: "was not written to every device",
+    FollowResult.STOPPED: "has stopped and needs a person",
+    FollowResult.STALE: "did not bring its data to the devices, because its resolved files are stale",
+    FollowResult.TIMED_OUT: "is still on its way; follow it again, or with a longer --timeout",
+}
+_COUNTED_AS: Final = {
+    Stage.APPLIED: "written",
+    Stage.UNCHANGED: "had it already",
+    Stage.COMPARED: "only compared, not written",
+    Stage.PAUSED: "paused, not written",
+    Stage.ROLLED_BACK: "rolled back",
+    Stage.WRITING: "being written",
+}
+
+
+@click.command()
+@click.argument("revision", metavar="[COMMIT]", default="HEAD")
+@click.option("--timeout", type=click.FloatRange(min=0), default=600.0, show_default=True, help="Seconds to wait.")
+@click.option(
+    "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
+)
+@cluster_options
+@click.option("-o", "--output", type=click.Choice(["json", "yaml"]), help="Output format. Progress goes to stderr.")
+def follow(revision: str, timeout: float, directory: Path, output: str | None, **cluster: Any) -> int:
+    """Follow COMMIT (default: HEAD) through the cluster to each device that it changes.
+
+    `A..B` follows all that changed from A to B, such as a push of several commits. The cluster is asked to fetch at
+    once. Stopping this command stops nothing on the devices.
+
+    Exit code: 0 if it has landed; 1 if it failed, halted, waits for a person, was rejected, is not pushed or has stale
+    resolved files; 2 if a device was not written, such as under driftPolicy report; 3 if the time is up.
+    """
+    target = ClusterTarget(**cluster)
+    with open_checkout(directory) as checkout:
+        base, commit = _parse_range(checkout, revision)
+        stale = find_stale_in_commit(directory, commit)
+        echo(*(f"error: in {commit[:12]}, {item.message}" for item in stale), err=True)
+        request = FollowRequest(checkout, commit, base, target.namespace, timeout)
+        steps = run_async(_follow(target, request, err=output is not None))
+    result = decide_result(steps, is_stale=bool(stale))
+    if output is None:
+        echo("", _summarize(commit, result, steps))
+    else:
+        data: JsonObject = {
+            "commit": commit,
+            "result": result.value,
+            "stale": [item.to_json() for item in stale],
+            "objects": [step.to_json() for step in steps if not step.is_device],
+            "devices": [step.to_json() for step in steps if step.is_device],
+        }
+        write_result(CommandResult("Follow", data, Table((), ())), form=OutputFormat(output))
+    return result.exit_code
+
+
+def _parse_range(checkout: Checkout, text: str) -> tuple[str, str]:
+    first, dots, last = text.partition("..")
+    commit = checkout.commit((last or "HEAD") if dots else first)
+    base = checkout.commit(first) if dots else ""
+    if base and (base == commit or not is_ancestor(checkout.store, base, commit)):
+        raise click.UsageError(f"{first} is not before {last or 'HEAD'} in the history")
+    return base, commit
+
+
+async def _follow(target: ClusterTarget, request: FollowRequest, *, err: bool) -> list[Step]:
+    async with connect(target) as client:
+        if hint := await fetch_manager_hint(client, ()):
+            echo(hint, err=True)
+        return await CommitFollower(client, request, partial(_print_step, err=err)).follow()
+
+
+def _print_step(step: Step, *, err: bool) -> None:
+    name = step.name if step.is_device else f"{step.kind} {step.name}"
+    reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
+    echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
+    if step.next_step:
+        echo(f"  next: {step.next_step}", err=err)
+
+
+def _summarize(commit: str, result: FollowResult, steps: Sequence[Step]) -> str:
+    counts = Counter(step.stage for step in steps if step.is_device)
+    parts = [f"{counts[stage]} {_COUNTED_AS.get(stage, stage.lower())}" for stage in Stage if counts[stage]]
+    devices = f" Devices: {'; '.join(parts)}." if parts else ""
+    if result is FollowResult.LANDED and not parts:
+        devices = " It changes the configuration of no device."
+    return f"Commit {commit[:12]} {_VERDICTS[result]}.{devices}"

@@ -1,0 +1,266 @@
+"""Read the objects that a commit passes through, until it has landed or stopped."""
+
+import asyncio
+from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from functools import cache
+from typing import TYPE_CHECKING, Final
+
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.cli.checkout_sources import list_checkout_sources
+from gitops_ctl.cli.connection import validate_name, validate_namespace
+from gitops_ctl.cli.follow.steps import (
+    NOT_PUSHED,
+    FollowedCommit,
+    Step,
+    assess_source,
+    assess_sync,
+    describe_device,
+    is_finished,
+    reads_file,
+)
+from gitops_ctl.cli.history import Checkout
+from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, CliKind
+from gitops_ctl.cli.listing import list_visible_objects
+from gitops_ctl.cli.nac.commit_specs import load_changed_specs
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
+from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.documents.loader import load
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.git.history import is_ancestor, list_commits_between, list_reachable
+from gitops_ctl.git.tree import PathChange
+from gitops_ctl.iosxe.explain.progress import Stage, assess_progress
+
+if TYPE_CHECKING:
+    from gitops_ctl.kube.client import KubeClient
+
+_POLL_S: Final = 0.5
+_SETTLE_S: Final = 5.0
+"""A device that waits for a person may only be waiting for the manager to see what this commit brought."""
+_MAX_SINGLE_READS: Final = 20
+_MANAGER: Final = "gitops-ctl-cli"
+
+
+@dataclass(frozen=True, slots=True)
+class FollowRequest:
+    """The changes from `base` to `commit`. An empty `base` stands for the commit's first parent."""
+
+    checkout: Checkout
+    commit: str
+    base: str = ""
+    namespace: str = ""
+    timeout_s: float = 600.0
+
+
+@dataclass(frozen=True, slots=True)
+class _Scope:
+    """What the commit changed for one source.
+
+    Attributes:
+        configs: for each IOSXEConfig, whether it keeps the spec of an earlier commit.
+        unread: steps for the changed IOSXEConfigs, if no Sync reads any of them.
+    """
+
+    source: NamespacedName
+    commits: frozenset[str]
+    files: frozenset[str]
+    syncs: tuple[NamespacedName, ...]
+    configs: dict[NamespacedName, bool]
+    unread: tuple[Step, ...]
+
+
+class CommitFollower:
+    """Follows one commit. `report` is called with each step that differs from the object's last one."""
+
+    def __init__(self, client: "KubeClient", request: FollowRequest, report: Callable[[Step], None]) -> None:
+        self._client, self._request, self._report = client, request, report
+        self._store = request.checkout.store
+        self._commit = FollowedCommit(request.commit, self._is_ancestor)
+        self._compare_commits = cache(lambda old, new: is_ancestor(self._store, old, new))
+        self._list_later = cache(lambda tip: frozenset(list_commits_between(self._store, request.commit, tip)))
+        self._token = f"{to_rfc3339(client.clock.wall())}.{int(client.clock.boot_s() * 1000)}"
+        self._deadline_s = client.clock.boot_s() + request.timeout_s
+        self._shown: dict[tuple[str, str, str], tuple[Stage, str]] = {}
+        self._fetched: set[str] = set()
+        self._tokens: dict[str, str] = {}
+
+    async def follow(self) -> list[Step]:
+        """Return the last step of every object, when all are final or the time is up.
+
+        Raises:
+            NotFound: no GitSource reads this repository, or the checkout lacks history.
+        """
+        found = await list_checkout_sources(self._client, self._request.checkout, namespace=self._request.namespace)
+        if not found:
+            hint = "name the cluster with --kubeconfig or --context; a shallow clone needs `git fetch --unshallow`"
+            raise NotFound("no GitSource in the cluster reads this repository", hint=hint)
+        keys = [NamespacedName.from_object(source) for source in found]
+        for key in keys:
+            await self._request_reconcile(GIT_SOURCE, key)
+        sources = await self._poll(lambda: self._read_sources(keys), lambda _steps: False)
+        if any(step.stage is not Stage.APPLIED for step in sources):
+            return sources
+        scopes = [await self._find_scope(NamespacedName(step.namespace, step.name)) for step in sources]
+        for key in (key for scope in scopes for key in scope.syncs):
+            await self._request_reconcile(SYNC, key)
+        keeps_spec = any(any(scope.configs.values()) for scope in scopes)
+
+        def may_clear(steps: Sequence[Step]) -> bool:
+            stages = {step.stage for step in steps if step.is_device}
+            return Stage.BLOCKED in stages or (keeps_spec and any(stage.is_failure for stage in stages))
+
+        async def read() -> list[Step]:
+            return [step for scope in scopes for step in await self._read_scope(scope)]
+
+        return [*sources, *await self._poll(read, may_clear)]
+
+    async def _poll(
+        self, read: Callable[[], Awaitable[list[Step]]], may_clear: Callable[[Sequence[Step]], bool]
+    ) -> list[Step]:
+        clock, steps = self._client.clock, await read()
+        changed_s = clock.boot_s()
+        while True:
+            if self._show(steps):
+                changed_s = clock.boot_s()
+            is_settled = not may_clear(steps) or clock.boot_s() - changed_s >= _SETTLE_S
+            if (is_finished(steps) and is_settled) or clock.boot_s() >= self._deadline_s:
+                return steps
+            await clock.sleep(_POLL_S * max(1, len(steps) / 100))
+            with suppress(TransientError):  # the devices go on without us, so one failed read is no result
+                steps = await read()
+
+    def _show(self, steps: Sequence[Step]) -> bool:
+        news = [s for s in steps if self._shown.get((s.kind, s.namespace, s.name)) != (s.stage, s.reason)]
+        for step in news:
+            self._shown[step.kind, step.namespace, step.name] = (step.stage, step.reason)
+            self._report(step)
+        return bool(news)
+
+    async def _request_reconcile(self, kind: CliKind, key: NamespacedName) -> None:
+        """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""
+        body: JsonObject = {"metadata": {"annotations": {ANNOTATION_REQUESTED_AT: self._token}}}
+        with suppress(Forbidden):  # someone who may only read waits for the poll
+            obj = await self._client.patch_merge(kind.path(*key), body, manager=_MANAGER)
+            self._tokens[kind.path(*key)] = get_str(obj, "status", "lastHandledReconcileAt")
+
+    def _is_fresh(self, kind: CliKind, obj: JsonObject) -> bool:
+        """Return True once our request, or one that replaced it, was handled."""
+        before = self._tokens.get(kind.path(*NamespacedName.from_object(obj)))
+        handled = get_str(obj, "status", "lastHandledReconcileAt")
+        requested = get_str(obj, "metadata", "annotations", ANNOTATION_REQUESTED_AT)
+        return before is not None and (handled == self._token or handled == requested != before)
+
+    def _is_ancestor(self, old: str, new: str) -> bool:
+        return all(commit and self._store.contains(commit) for commit in (old, new)) and self._compare_commits(old, new)
+
+    async def _read_source(self, key: NamespacedName) -> JsonObject:
+        """Read a source, and fetch the commits that others have pushed since."""
+        source = await self._client.get(GIT_SOURCE.path(*key))
+        tip = get_str(source, "status", "observed", "revision")
+        if tip and tip not in self._fetched and not self._store.contains(tip):
+            self._fetched.add(tip)
+            with suppress(Refused):
+                await asyncio.to_thread(run_git, "fetch", "--quiet", directory=self._request.checkout.path)
+        return source
+
+    async def _read_sources(self, keys: Sequence[NamespacedName]) -> list[Step]:
+        steps = []
+        for key in keys:
+            source = await self._read_source(key)
+            step = assess_source(source, self._commit, is_fresh=self._is_fresh(GIT_SOURCE, source))
+            tip = get_str(source, "status", "observed", "revision")
+            if step.reason == NOT_PUSHED and not self._store.contains(tip):
+                message = f"the cluster is at {tip[:12]}, which this checkout does not have and could not fetch"
+                reason = ErrorCode.HISTORY_UNAVAILABLE.reason
+                step = replace(step, reason=reason, message=message, next_step="fetch it and follow again")
+            steps.append(step)
+        # Other sources may follow other branches of the repository.
+        return [step for step in steps if step.reason != NOT_PUSHED] or steps
+
+    async def _find_scope(self, key: NamespacedName) -> _Scope:
+        commit, source = self._request.commit, await self._read_source(key)
+        records = get_objects(source, "status", "accepted", "recoveries")
+        bases = [get_str(record, "base") for record in records if get_str(record, "commit") == commit]
+        base = self._request.base or next(iter((*bases, *self._store.links(commit).parents)), "")
+        changed = load_changed_specs(self._store, base, commit)
+        files = frozenset(file.path for file in changed.files)
+        syncs = [
+            sync
+            for sync in (await self._client.list_all(SYNC.path(key.namespace))).items
+            if get_str(sync, "spec", "sourceRef", "name") == key.name
+            and (get_object(sync, "spec", "render") or any(reads_file(sync, file) for file in files))
+        ]
+        configs = await self._find_configs_of_devices(changed.files, syncs)
+        for spec in changed.after:
+            for sync in (sync for sync in syncs if reads_file(sync, spec.file)):
+                namespace = validate_namespace(spec.namespace or _get_target_namespace(sync))
+                configs[NamespacedName(namespace, validate_name(spec.name))] = spec.id in changed.kept
+        unread = (
+            Step(IOSXE_CONFIG.name, spec.namespace, spec.name, Stage.BLOCKED, "NotSynced", f"no Sync reads {spec.file}")
+            for spec in (() if configs else changed.after)
+        )
+        commits = list_commits_between(self._store, base, commit) if base else list_reachable(self._store, [commit])
+        keys = tuple(map(NamespacedName.from_object, syncs))
+        return _Scope(key, frozenset(commits), files, keys, configs, tuple(unread))
+
+    async def _find_configs_of_devices(
+        self, files: Sequence[PathChange], syncs: Sequence[JsonObject]
+    ) -> dict[NamespacedName, bool]:
+        """Return the enforced IOSXEConfigs of changed CiscoDevices, whose write may have waited for that change."""
+        devices = {
+            NamespacedName(document.id.namespace or _get_target_namespace(sync), document.id.name)
+            for file in files
+            if file.old and file.new and file.new.is_file and is_document_name(file.path)
+            if b"CiscoDevice" in (data := self._store.blob(file.new.id))
+            for document in load(data, file=file.path).documents
+            for sync in syncs
+            if document.id.kind == "CiscoDevice" and reads_file(sync, file.path)
+        }
+        return {
+            NamespacedName.from_object(config): True
+            for namespace in sorted({device.namespace for device in devices})
+            for config in await list_visible_objects(self._client, IOSXE_CONFIG.path(validate_namespace(namespace)))
+            if (namespace, get_str(config, "spec", "deviceRef", "name")) in devices
+            and get_str(config, "spec", "driftPolicy") == "revert"
+        }
+
+    async def _read_scope(self, scope: _Scope) -> list[Step]:
+        # Syncs come first: what one has applied is then in the objects that are read after it.
+        syncs = [await self._client.get(SYNC.path(*key)) for key in scope.syncs]
+        configs = await self._read_configs(list(scope.configs))
+        tip = get_str(await self._read_source(scope.source), "status", "accepted", "revision")
+        later = self._list_later(tip) if self._commit.is_in(tip) else frozenset()
+        steps = [assess_sync(sync, self._commit, scope.files, is_fresh=self._is_fresh(SYNC, sync)) for sync in syncs]
+        is_applied = all(step.stage is Stage.APPLIED for step in steps)
+        for key, keeps_spec in sorted(scope.configs.items()):
+            if key not in configs and is_applied:
+                message = "the cluster does not have this IOSXEConfig; a later commit may have removed it"
+                steps.append(Step(IOSXE_CONFIG.name, *key, Stage.BLOCKED, "NotFound", message))
+            elif key not in configs or (keeps_spec and not is_applied):
+                steps.append(Step(IOSXE_CONFIG.name, *key, Stage.WAITING, message="the Sync has not applied it yet"))
+            else:
+                progress = assess_progress(configs[key], commits=scope.commits, later=later, keeps_spec=keeps_spec)
+                steps.append(describe_device(progress, commit=self._commit.id))
+        return [*steps, *scope.unread]
+
+    async def _read_configs(self, keys: Sequence[NamespacedName]) -> dict[NamespacedName, JsonObject]:
+        found: list[JsonObject | None] = []
+        if len(keys) <= _MAX_SINGLE_READS:
+            found += [await self._client.find(IOSXE_CONFIG.path(*key)) for key in keys]
+        else:
+            for namespace in sorted({key.namespace for key in keys}):
+                found += (await self._client.collect(IOSXE_CONFIG.path(namespace), keep=_trim, page_size=100)).items
+        return {NamespacedName.from_object(obj): obj for obj in found if obj is not None}
+
+
+def _get_target_namespace(sync: JsonObject) -> str:
+    return get_str(sync, "spec", "targetNamespace") or get_str(sync, "metadata", "namespace")
+
+
+def _trim(config: JsonObject) -> JsonObject:
+    return {**config, "spec": {key: value for key, value in get_object(config, "spec").items() if key != "source"}}

@@ -1,0 +1,180 @@
+"""Decide how far a commit got in a GitSource, a Sync and a device, and what that means as a whole. No I/O."""
+
+import enum
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import dataclass, replace
+from typing import Final
+
+from gitops_ctl.api.patterns import normalize_directory
+from gitops_ctl.cli.checkout_sources import describe_ref
+from gitops_ctl.cli.kinds import get_ready_condition
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import is_true
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
+from gitops_ctl.iosxe.explain.progress import DeviceProgress, Stage
+
+NOT_PUSHED: Final = "NotPushed"
+
+
+class FollowResult(enum.StrEnum):
+    """What became of a commit."""
+
+    LANDED = "Landed"
+    NOT_WRITTEN = "NotWritten"
+    STOPPED = "Stopped"
+    STALE = "Stale"
+    TIMED_OUT = "TimedOut"
+
+    @property
+    def exit_code(self) -> int:
+        return {FollowResult.LANDED: 0, FollowResult.NOT_WRITTEN: 2, FollowResult.TIMED_OUT: 3}.get(self, 1)
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """The stage of a commit in one object. For a GitSource, `APPLIED` means accepted."""
+
+    kind: str
+    namespace: str
+    name: str
+    stage: Stage
+    reason: str = ""
+    message: str = ""
+    next_step: str = ""
+
+    @property
+    def is_device(self) -> bool:
+        return self.kind == "IOSXEConfig"
+
+    @property
+    def stage_name(self) -> str:
+        return "Accepted" if (self.kind, self.stage) == ("GitSource", Stage.APPLIED) else self.stage.value
+
+    def to_json(self) -> JsonObject:
+        texts = {"reason": self.reason, "message": self.message, "nextStep": self.next_step}
+        return {"kind": self.kind, "namespace": self.namespace, "name": self.name, "stage": self.stage_name, **texts}
+
+
+@dataclass(frozen=True, slots=True)
+class FollowedCommit:
+    """The commit. `is_ancestor` is False if the checkout lacks one of the two commits."""
+
+    id: str
+    is_ancestor: Callable[[str, str], bool]
+
+    def is_in(self, revision: str) -> bool:
+        return self.is_ancestor(self.id, revision)
+
+
+def _build_step(kind: str, obj: JsonObject) -> Step:
+    """Return a waiting step with the words of the object's Ready condition, if that is not true."""
+    ready = get_ready_condition(obj)
+    words = () if get_str(ready, "status") == "True" else (get_str(ready, "reason"), get_str(ready, "message"))
+    return Step(kind, get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name"), Stage.WAITING, *words)
+
+
+def _block_suspended(step: Step, short_name: str) -> Step:
+    command = f"gitops-ctl resume {short_name}/{step.name} -n {step.namespace}"
+    return replace(step, stage=Stage.BLOCKED, reason="Suspended", message="", next_step=f"run `{command}`")
+
+
+def assess_source(source: JsonObject, commit: FollowedCommit, *, is_fresh: bool) -> Step:
+    """Return whether a source has accepted the commit. `is_fresh` means that it has fetched since we asked it to."""
+    status, step = get_object(source, "status"), _build_step("GitSource", source)
+    rejected = get_str(status, "rejected", "commit")
+    is_observed = commit.is_in(get_str(status, "observed", "revision"))
+    is_accepted = commit.is_in(get_str(status, "accepted", "revision"))
+    if is_accepted and not commit.is_ancestor(rejected, commit.id):
+        return _find_recovery(status, commit, step) or replace(step, stage=Stage.APPLIED, reason="", message="")
+    if get_bool(source, "spec", "suspend"):
+        return _block_suspended(step, "gsrc")
+    if rejected and is_observed and (is_fresh or commit.is_ancestor(rejected, commit.id)):
+        command = get_str(status, "rejected", "recoverCommand")
+        return replace(step, stage=Stage.BLOCKED, next_step=f"run `{command}`" if command else "")
+    has_fetched = get_str(get_ready_condition(source), "status") == "True" or bool(rejected)
+    if is_fresh and has_fetched and not is_observed:
+        message = f"the commit is not on {describe_ref(source)} of {get_str(source, 'spec', 'url')}"
+        return Step(step.kind, step.namespace, step.name, Stage.BLOCKED, NOT_PUSHED, message, "push or merge it there")
+    if is_fresh and is_true(status, "Stalled"):
+        return replace(step, stage=Stage.BLOCKED, next_step=f"see `gitops-ctl explain {step.reason}`")
+    return step if is_fresh else replace(step, reason="", message="waiting for the manager to fetch")
+
+
+def _find_recovery(status: JsonObject, commit: FollowedCommit, step: Step) -> Step | None:
+    """A rejected commit stays in the history below the recovery that took its place."""
+    for record in get_objects(status, "accepted", "recoveries"):
+        recovery = get_str(record, "commit")
+        if recovery != commit.id and commit.is_in(recovery) and not commit.is_in(get_str(record, "base")):
+            message = f"the commit was never accepted; the recovery {recovery[:12]} took its place"
+            step = replace(step, stage=Stage.BLOCKED, reason=get_str(record, "reason"), message=message)
+            return replace(step, next_step=f"run `gitops-ctl follow {recovery[:12]}`")
+    return None
+
+
+def reads_file(sync: JsonObject, file: str) -> bool:
+    """Return True if the file is below the path of a Sync."""
+    path = normalize_directory(get_str(sync, "spec", "path"))
+    return not path or f"{file}/".startswith(f"{path}/")
+
+
+def assess_sync(sync: JsonObject, commit: FollowedCommit, files: Collection[str], *, is_fresh: bool) -> Step:
+    """Return whether a Sync has applied the commit, which changed `files`. Other held objects do not count."""
+    status, step = get_object(sync, "status"), _build_step("Sync", sync)
+    applied = replace(step, stage=Stage.APPLIED, reason="", message="")
+    if commit.is_in(get_str(status, "lastAppliedRevision")):
+        return applied
+    if get_bool(sync, "spec", "suspend"):
+        return _block_suspended(step, "gsync")
+    held = get_objects(status, "held") if commit.is_in(get_str(status, "lastAttemptedRevision")) else ()
+    is_rendered = bool(get_object(sync, "spec", "render"))
+    own = [entry for entry in held if is_rendered or get_str(entry, "file") in ("", *files)]
+    is_listed = get_int(status, "counts", "held") <= len(held)
+    if held and not own and is_listed and step.reason == ErrorCode.OBJECTS_HELD.reason:
+        return replace(applied, message="it holds objects that this commit does not change")
+    causes = [entry for entry in own if get_str(entry, "reason") != ErrorCode.DEPENDENCY_NOT_READY.reason]
+    if is_fresh and causes:
+        message = f"{get_str(causes[0], 'object')} is held: {get_str(causes[0], 'message')}"
+        step = replace(step, reason=get_str(causes[0], "reason"), message=message)
+    elif not (is_fresh and is_true(status, "Stalled")):
+        return step
+    return replace(step, stage=Stage.BLOCKED, next_step="see `gitops-ctl status`")
+
+
+def describe_device(progress: DeviceProgress, *, commit: str) -> Step:
+    """Return a device's step, with what the user can do next."""
+    config = f"iosxeconfig/{progress.name} -n {progress.namespace}"
+    repair = f"commit a fix or `git revert {commit[:12]}`; to send it again, run `gitops-ctl reconcile {config}`"
+    enforce = f"to write it, run `gitops-ctl commit --enforce {progress.name}`"
+    next_steps = {
+        Stage.FAILED: repair,
+        Stage.ROLLED_BACK: repair,
+        Stage.UNVERIFIED: f"see `gitops-ctl explain {config}`",
+        Stage.BLOCKED: f"see `gitops-ctl explain {config}`",
+        Stage.HALTED: "resolve the failure on the other device, then follow again",
+        Stage.COMPARED: enforce,
+        Stage.PAUSED: enforce,
+        Stage.SUPERSEDED: "follow the later commit",
+    }
+    has_command = "gitops-ctl " in progress.message and progress.stage is not Stage.COMPARED
+    next_step = "" if has_command else next_steps.get(progress.stage, "")
+    names = ("IOSXEConfig", progress.namespace, progress.name)
+    return Step(*names, progress.stage, progress.reason, progress.message, next_step)
+
+
+def is_finished(steps: Collection[Step]) -> bool:
+    """Return True if nothing more happens without a person. Devices behind a blocked Sync would wait forever."""
+    if any(step.stage.is_failure and not step.is_device for step in steps):
+        return all(step.stage is not Stage.WRITING for step in steps)
+    return all(step.stage.is_final for step in steps)
+
+
+def decide_result(steps: Iterable[Step], *, is_stale: bool) -> FollowResult:
+    """Return the result for the last steps that were seen."""
+    stages = {step.stage for step in steps}
+    if any(stage.is_failure for stage in stages):
+        return FollowResult.STOPPED
+    if is_stale:
+        return FollowResult.STALE
+    if not all(stage.is_final for stage in stages):
+        return FollowResult.TIMED_OUT
+    return FollowResult.LANDED if stages <= {Stage.APPLIED, Stage.UNCHANGED} else FollowResult.NOT_WRITTEN
