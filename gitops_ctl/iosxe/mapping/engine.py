@@ -82,6 +82,11 @@ def render_configuration(
     return root
 
 
+def validate_and_render(configuration: JsonObject, profile: Profile) -> tuple[DesiredConfig, list[MappingDiagnostic]]:
+    """Do both in one pass, for data without secret references. After an error, the tree is incomplete."""
+    return _render(configuration, {}, SecretMask(_get_process_key()), profile)
+
+
 @cache
 def _get_process_key() -> bytes:
     return os.urandom(32)

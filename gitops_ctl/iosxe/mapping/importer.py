@@ -5,7 +5,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.iosxe.mapping.engine import render_configuration, validate_configuration
+from gitops_ctl.iosxe.mapping.engine import validate_and_render
+from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.reverse import TableReader
 from gitops_ctl.iosxe.mapping.spanning_tree import group_priorities
 from gitops_ctl.iosxe.mapping.table import Shape, list_table_keys, load_table
@@ -39,12 +40,11 @@ def import_configuration(
     group_priorities(configuration)
     while True:
         # Warnings count too: a value that has no effect would only seem to be managed.
-        diagnostics = validate_configuration(configuration, release=release, platform=platform)
+        desired, diagnostics = validate_and_render(configuration, Profile(release, platform))
         wrong = {item.pointer for item in diagnostics if item.severity == "error"} or {
             item.pointer for item in diagnostics
         }
         if not wrong:
-            desired = render_configuration(configuration, release=release, platform=platform)
             changes = compute_plan(desired, observed, Ownership()).changes
             wrong = {
                 change.pointer for change in changes if change.pointer and not (change.is_secret and change.observed)

@@ -7,6 +7,7 @@ from typing import Any, TypeAlias
 from gitops_ctl.iosxe.mapping.converters import CONVERTERS
 from gitops_ctl.iosxe.mapping.facts import YangNode
 from gitops_ctl.iosxe.mapping.forms import is_chosen
+from gitops_ctl.iosxe.mapping.reverse_index import index_keys
 from gitops_ctl.iosxe.mapping.syntax import (
     OWN_VALUE,
     POSITION,
@@ -171,7 +172,10 @@ class TableReader:
             return False
         item, claimed = scopes[-1], len(self._claimed)
         _store({variable: value for variable, value in checked.items() if variable.up == 0}, scopes)
-        for key, variants in group.children.items():
+        present = {node_id[0] for node_id in cursor[-1].children}
+        for key, variants, needed in index_keys(group):
+            if needed is not None and needed.isdisjoint(present):
+                continue
             if (value := self.read(variants, shape.children[key], scopes, cursor, item.get(key))) is not None:
                 item[key] = value
         for row in (row for row in group.also if is_chosen(row, cursor)):
