@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async
+from gitops_ctl.cli.kinds import GIT_SOURCE
 from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.git.git_cli import run_git
@@ -23,6 +25,11 @@ def kubeconfig(tmp_path):
         yield directory / "admin.kubeconfig"
     finally:
         run(["down", "--purge", "--directory", str(directory)])
+
+
+async def fetch_root(kubeconfig):
+    async with connect(ClusterTarget(kubeconfig, None, "")) as client:
+        return (await client.get(GIT_SOURCE.path("campus", "main")))["spec"]["trust"]["root"]["commit"]
 
 
 def read_differences(done):
@@ -46,7 +53,7 @@ def test_a_cluster_compares_the_devices_of_two_runs_and_keeps_its_root(kubeconfi
         done = checkout.run(*script, "-u", server.username, first, switches.add("sw2", release="17.12"))
         assert read_differences(done) == {"sw1": 1, "sw2": 0}
         assert checkout.run("nac", "diff", "--observed").code == 2
-        assert root[:12] in checkout.run("explain", "gsrc/main").out
+        assert run_async(fetch_root(kubeconfig)) == root
         assert switches.list_requests() == {"get-config", "get", "close-session"}
 
     with SwitchServer(password=PASSWORD) as impostor:

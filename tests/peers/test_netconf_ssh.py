@@ -11,15 +11,23 @@ import threading
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from click.testing import CliRunner
 
 from gitops_ctl.cli.connection import ClusterTarget
+from gitops_ctl.cli.device_lists.model import ListedDevice
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE, fetch_endpoint
 from gitops_ctl.cli.nac.import_command import command
+from gitops_ctl.cli.onboard.access import prepare_access
+from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets
+from gitops_ctl.cli.onboard.device_files import build_cisco_device
+from gitops_ctl.cli.onboard.host_keys import scan_host_keys
+from gitops_ctl.cli.onboard.model import AccessOptions, OnboardedDevice
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, ReplyLost, Unavailable
+from gitops_ctl.device.credentials import parse_device_endpoint
 from gitops_ctl.device.netconf import ssh
 from gitops_ctl.device.netconf.client import NetconfClient, SshEndpoint, parse_ssh_endpoint
 from gitops_ctl.device.netconf.ssh import SshConnection
@@ -210,6 +218,26 @@ class TestJumpHost:
         assert "hostname: core" in result.stdout, result.exception
         assert f"target 127.0.0.1 port {device.port}" in jump.log.read_text()
 
+    def test_onboard_fetches_host_keys_through_it_and_declares_it(self, start_sshd, server, device, keys):
+        jump, listed = start_sshd(), OnboardedDevice(ListedDevice("core", "127.0.0.1", device.port, "", (), ""))
+        options = AccessOptions(
+            username=server.username,
+            private_key=keys["stranger"].path,
+            jump_host=f"{getpass.getuser()}@127.0.0.1:{jump.endpoint.port}",
+            jump_private_key=keys["user"].path,
+            confirmed=True,
+        )
+        prepare_access([listed], options, {})
+        assert f"target 127.0.0.1 port {device.port}" in jump.log.read_text()
+        listed.facts = Mock(serial="FOC1")
+        secrets = {
+            item["metadata"]["name"]: decode_secret(item) for item in plan_login_secrets([listed], {}, namespace="n")
+        }
+        spec = build_cisco_device(listed, "n")["spec"]
+        logins = (secrets[part["credentialSecretRef"]["name"]] for part in (spec, spec["jumpHost"]))
+        stored = parse_device_endpoint(spec, *logins, name="core")
+        assert (stored.host_keys, stored.jump_host) == (device.host_keys, replace(jump.endpoint, name="core"))
+
     async def test_nac_import_takes_it_from_the_cisco_device(self, start_sshd, server, device, tmp_path):
         jump = start_sshd()
         spec = {"address": "127.0.0.1", "netconfPort": device.port, "credentialSecretRef": {"name": "login"}}
@@ -262,6 +290,13 @@ class TestSha1:
             assert raised.value.code is ErrorCode.SSH_SHA1_REQUIRED
             assert all(setting.split()[1] in raised.value.message for setting in settings)
             assert log_in(replace(sshd.endpoint, allow_sha1=True))
+
+    def test_onboard_fetches_its_host_key_only_with_the_opt_in(self, start_sshd):
+        sshd = start_sshd("HostKeyAlgorithms ssh-rsa")
+        unknown = [replace(sshd.endpoint, host_keys=(), allow_sha1=allow) for allow in (False, True)]
+        refused, key = scan_host_keys(unknown, parallel=1, progress=Mock())
+        assert (refused.code, (key,)) == (ErrorCode.SSH_SHA1_REQUIRED, sshd.endpoint.host_keys)
+        assert AUTHENTICATION not in sshd.log.read_text()
 
     def test_the_opt_in_prefers_sha2(self, start_sshd):
         sshd = start_sshd(

@@ -1,26 +1,34 @@
 """Reads the devices in parallel: one session each, with two reads and no lock."""
 
 import asyncio
-from collections.abc import Sequence
+import multiprocessing
+import os
+from collections.abc import Iterator, Sequence
+from concurrent.futures import Executor, ProcessPoolExecutor, ThreadPoolExecutor
+from contextlib import contextmanager
+from typing import Final
 
 from lxml import etree
 
 from gitops_ctl.cli.nac.import_command import find_release
+from gitops_ctl.cli.onboard.conversion import convert_configuration, ignore_interrupts
 from gitops_ctl.cli.onboard.model import DeviceFacts, OnboardedDevice
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, GitopsError
+from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.device.netconf.client import NetconfClient, UnusableResponse
 from gitops_ctl.device.netconf.editor import NetconfEditor
 from gitops_ctl.device.operational.queries import read_chassis_serial
 from gitops_ctl.fleet.identity import canonical_identity
-from gitops_ctl.iosxe.explain.raw_data import import_resolvable
-from gitops_ctl.iosxe.mapping.coverage import measure_coverage
 from gitops_ctl.iosxe.mapping.facts import load_facts
-from gitops_ctl.iosxe.mapping.native_xml import parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile, find_platform
+from gitops_ctl.iosxe.validation.addresses import check_addresses
 from gitops_ctl.iosxe.worker.transaction.context import select_mode
 from gitops_ctl.local.progress import Progress
+
+_DEVICES_PER_PROCESS: Final = 16
+"""Starting a process takes as long as converting this many access switches."""
+_MAX_PROCESSES: Final = 8
 
 
 async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, progress: Progress) -> None:
@@ -29,14 +37,33 @@ async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, pro
     Raises:
         BlockedError: DEVICE_CREDENTIAL_REFUSED, the first device that judged a login rejected it.
     """
-    client = NetconfClient(max_sessions=parallel)
     waiting = [device for device in devices if device.endpoint is not None]
+    with _open_converter(len(waiting)) as converter:
+        await _read_all(waiting, NetconfClient(max_sessions=parallel), converter, progress)
+
+
+@contextmanager
+def _open_converter(devices: int) -> Iterator[Executor]:
+    """Converting takes more CPU than reading. On the event loop it would let sessions time out."""
+    count = min(os.cpu_count() or 1, _MAX_PROCESSES, devices // _DEVICES_PER_PROCESS)
+    # Not forked, because the sessions have threads.
+    context = multiprocessing.get_context("spawn")
+    executor = ProcessPoolExecutor(count, context, ignore_interrupts) if count > 1 else ThreadPoolExecutor(1)
+    try:
+        yield executor
+    finally:
+        executor.shutdown(cancel_futures=True)
+
+
+async def _read_all(
+    waiting: Sequence[OnboardedDevice], client: NetconfClient, converter: Executor, progress: Progress
+) -> None:
     total, done = len(waiting), 0
 
     async def read(device: OnboardedDevice) -> None:
         nonlocal done
         try:
-            device.facts = await _read_device(client, device, admitted)
+            device.facts = await _read_device(client, converter, device, admitted)
         except GitopsError as error:
             device.error = error
         done += 1
@@ -65,7 +92,9 @@ def _require_login_not_rejected(device: OnboardedDevice, username: str) -> None:
         )
 
 
-async def _read_device(client: NetconfClient, device: OnboardedDevice, admitted: set[str]) -> DeviceFacts:
+async def _read_device(
+    client: NetconfClient, converter: Executor, device: OnboardedDevice, admitted: set[str]
+) -> DeviceFacts:
     assert device.endpoint is not None
     async with client.session(device.endpoint) as session:
         admitted.add(device.endpoint.login.username)
@@ -77,6 +106,12 @@ async def _read_device(client: NetconfClient, device: OnboardedDevice, admitted:
     if serial.value:
         canonical_identity(serial.value)
     profile = Profile(find_release(native), find_platform(session.capabilities))
-    imported = import_resolvable(parse_native(native, None, profile), profile)
-    coverage = measure_coverage(native, imported.unmapped, profile)
+    imported, coverage = await asyncio.wrap_future(
+        converter.submit(convert_configuration, etree.tostring(native), profile)
+    )
+    # An error in the resolved data would stop the other devices too.
+    for problem in check_addresses(imported.configuration) if device.is_imported else ():
+        if problem.severity == "error":
+            hint = "correct it on the switch, or write the data with `gitops-ctl nac import` and remove it there"
+            raise Refused(problem.message, code=problem.code, subject=device.name, hint=hint)
     return DeviceFacts(serial.value, profile, select_mode(session.capabilities), imported, coverage)
