@@ -103,7 +103,7 @@ class Item:
 def flatten(element, schema, path="", replaced=""):
     for child in element:
         node = schema.children.get(schema.names_by_tag.get(child.tag))
-        if etree.QName(child).localname in ("version", *schema.keys):
+        if etree.QName(child).localname in (schema.keys if path else ("version",)):
             continue
         keys = [
             ("." if key is node else key.name, child.text if key is node else child.findtext(key.tag))
