@@ -119,7 +119,7 @@ def _describe_report(plan: PublishedPlan) -> Readiness:
     if not plan.counts.total:
         return IN_SYNC
     message = f"{_count_changes(plan)}; driftPolicy is report, so nothing is written"
-    message += "".join(f". Before it can be: {blocker.message}" for blocker in plan.blockers or ())
+    message += "".join(f". Enforcing would wait with {blocker.reason}" for blocker in plan.blockers or ())
     return Readiness("Drifted", "DriftDetected", message, "Ready")
 
 
