@@ -7,7 +7,7 @@ from importlib.resources import files
 from typing import TYPE_CHECKING
 
 from gitops_ctl.core.json_value import get_int, get_object, get_objects, get_str
-from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.redact import REDACTED, redact_text
 from gitops_ctl.core.timestamps import from_rfc3339
 
 if TYPE_CHECKING:
@@ -41,6 +41,7 @@ def _build_environment() -> "jinja2.Environment":
     )
     environment.globals.update(get_int=get_int, get_object=get_object, get_objects=get_objects, get_str=get_str)
     environment.filters["age"] = _format_age
+    environment.filters["change_line"] = _format_change_line
     environment.policies["json.dumps_kwargs"] = {}  # `tojson` would otherwise sort the keys
     return environment
 
@@ -49,7 +50,19 @@ def _clean_text(value: object) -> object:
     """Redact credentials, and spell out invisible characters: a right-to-left override could disguise a name."""
     if not isinstance(value, str) or hasattr(value, "__html__"):
         return value
-    text = redact_text(value)
+    return _spell_out(redact_text(value))
+
+
+def _format_change_line(line: str) -> object:
+    """Clean a line of a device diff. Where the diff has named or hidden a secret, redacting again would garble that."""
+    from markupsafe import escape  # noqa: PLC0415 - only pages need it
+
+    from gitops_ctl.nac.model import KEPT_SECRET  # noqa: PLC0415
+
+    return escape(_spell_out(line)) if any(mark in line for mark in (REDACTED, KEPT_SECRET, "<secret ")) else line
+
+
+def _spell_out(text: str) -> str:
     if text.isprintable():
         return text
     hidden = {character for character in text if not character.isprintable() and character not in "\n\t"}

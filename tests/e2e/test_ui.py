@@ -204,6 +204,8 @@ async def test_a_device_shows_its_drift_in_the_keys_of_the_data_and_a_hostile_va
     (line,) = [line for line in await browser.read_texts(".pending .data pre") if "alert(5)" in line]
     assert line.startswith("~ interfaces.ethernets[")
     assert line.endswith(f"-> uplink of building {IN_GIT}")
+    assert "interface TenGigabitEthernet1/1/1" in await browser.read_texts(".pending .commands pre")
+    assert "hostname access-b1" in await browser.read_texts(".intended pre")
     (write,) = await browser.read_rows(".writes")
     assert (write["Result"], write["Signer"]) == ("Applied", NETWORK)
     await browser.follow(write["Commit"])

@@ -6,8 +6,12 @@ from datetime import datetime
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.cli.ui.devices import split_numbers
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.iosxe.explain.commands import format_commands, format_configuration
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
+from gitops_ctl.iosxe.explain.device_spec import read_device_spec
 from gitops_ctl.iosxe.explain.observation import read_observation
 from gitops_ctl.iosxe.explain.text import format_diff
 
@@ -24,6 +28,10 @@ class ShownChange:
     lines: tuple[str, ...]
     commands: tuple[str, ...]
 
+    @property
+    def has_only_notes(self) -> bool:
+        return all(line.startswith("!") for line in self.lines)
+
 
 @dataclass(frozen=True, slots=True)
 class ShownConfiguration:
@@ -35,12 +43,16 @@ class ShownConfiguration:
 
 def show_diff(diff: DeviceDiff) -> ShownChange:
     """Return both forms of a diff."""
-    return ShownChange(tuple(format_diff(diff)), ())
+    return ShownChange(tuple(format_diff(diff)), tuple(format_commands(diff.data)))
 
 
 def show_configuration(obj: JsonObject, *, now: datetime) -> ShownConfiguration:
     """Describe a whole IOSXEConfig."""
-    return ShownConfiguration(show_diff(read_observation(parse(IOSXEConfig, obj), now=now)), ())
+    try:
+        pending = show_diff(read_observation(parse(IOSXEConfig, obj), now=now))
+    except Refused as error:  # a newer version wrote it; the rest of the page still holds
+        pending = ShownChange((f"! not compared: {error.message}",), ())
+    return ShownConfiguration(pending, tuple(format_configuration(read_device_spec(obj))))
 
 
 def group_changes(changes: Sequence[tuple[str, ShownChange]]) -> list[tuple[list[str], ShownChange]]:
@@ -48,4 +60,7 @@ def group_changes(changes: Sequence[tuple[str, ShownChange]]) -> list[tuple[list
     groups: dict[ShownChange, list[str]] = {}
     for device, change in changes:
         groups.setdefault(change, []).append(device)
-    return sorted(((devices, change) for change, devices in groups.items()), key=lambda group: -len(group[0]))
+    return sorted(
+        ((sorted(names, key=split_numbers), change) for change, names in groups.items()),
+        key=lambda group: -len(group[0]),
+    )

@@ -25,7 +25,8 @@ async def build_commit(request: PageRequest) -> Values:
     content = await request.reader.read_commit_content(request.get_object(resources.GIT_SOURCE, key), row.commit)
     changes = content.changes
     devices = state.commits.list_devices(key, row, changes.specs if changes else None, content.later)
-    page = select_page(devices, request.query, lambda device: f"{device.device} {device.stage or ''}")
+    named = [device for device in devices if device.device == request.query.get("q")]  # sw1, without sw10
+    page = select_page(named or devices, request.query, lambda device: f"{device.device} {device.stage or ''}")
     specs = [device.spec for device in page.rows if device.spec is not None]
     shown = await request.reader.show_changes(changes, specs) if changes else []
     files = changes.specs.files if changes else ()

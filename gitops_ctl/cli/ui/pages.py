@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from typing import Final
@@ -18,7 +19,7 @@ from gitops_ctl.cli.ui.page_request import PageRequest, Values, describe_summary
 from gitops_ctl.cli.ui.paging import PAGE_SIZE, select_page
 from gitops_ctl.cli.ui.snapshot import LISTED, get_key
 from gitops_ctl.cli.ui.steps import Wait
-from gitops_ctl.core.errors import Forbidden
+from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube import resources
@@ -61,8 +62,9 @@ async def _list_activity(request: PageRequest) -> list[Activity]:
     newest = sorted(sources, key=lambda key: get_str(sources[key], "status", "observed", "at"), reverse=True)
     commits: list[TrackedCommit] = []
     for key in newest[:_ACTIVITY_SOURCES]:
-        rows = (await request.reader.read_history(sources[key])).rows
-        commits += [tracker.track(key, row) for row in [row for row in rows if not row.is_merged][:_ACTIVITY_ROWS]]
+        with suppress(Refused):  # a source that a newer version wrote must not take the overview with it
+            rows = [row for row in (await request.reader.read_history(sources[key])).rows if not row.is_merged]
+            commits += [tracker.track(key, row) for row in rows[:_ACTIVITY_ROWS]]
     return tracker.list_activity(commits, limit=_ACTIVITY_ROWS)
 
 

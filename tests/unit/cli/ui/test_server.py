@@ -209,6 +209,7 @@ async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path)
         *(["sw1", "sw2"], ["RolledBack", "Halted"], ["ManagementPathLost", "CommitFailed"])
     ]
     assert read_lines(page, "data") == ["~ vlan.vlans[id=30].name: users -> guests"]
+    assert read_lines(page, "commands") == ["vlan 30", " name guests"]
     assert "<b>guests" not in page
     for path in (f"commits/{failed}", "sources/team-a/network", ""):
         text = await view.read(path)
@@ -240,6 +241,32 @@ async def test_a_commit_without_a_checkout_still_shows_how_far_it_got(view, tmp_
     page = await view.read(f"commits/{failed}")
     assert read_cells(page, "Stage") == ["RolledBack", "Halted"]
     assert 'id="checkout"' in page
+
+
+@pytest.mark.slow
+async def test_a_device_shows_its_pending_change_and_intended_configuration_with_secrets_by_name(view):
+    users = [
+        {"name": "admin", "secret_encryption": 0, "secret": "hunter2-4711"},
+        {"name": "ops", "secret_encryption": 9, "secret": "(from secret)"},
+        {"name": "old", "secret_encryption": 9, "secret": "(on device)"},
+    ]
+    inline = {"vlan": {"vlans": [{"id": 30, "name": "guests"}]}, "aaa": {"usernames": users}}
+    refs = [{"pointer": "/aaa/usernames/1/secret", "name": "logins", "key": "OPS"}]
+    entry = {"operation": "update", "pointer": "/vlan/vlans/0/name", "path": "/vlan/vlan-list[id=30]/name"}
+    drift = {"total": 1, "entries": [{**entry, "desired": "guests", "observed": "lab"}]}
+    spec = {"source": {"inline": inline}, "secretRefs": refs, "cli": [{"name": "snmp", "content": "community hunter2"}]}
+    await view.add(resources.IOSXE_CONFIG, a_checked_config(spec=spec, drift=drift))
+    page = await view.read("devices/team-a/access-1")
+    assert read_lines(page, "data")[-1] == "~ vlan.vlans[id=30].name: lab -> guests"
+    assert read_lines(page, "commands") == ["vlan 30", " name guests"]
+    intended = page.partition('class="intended"')[2]
+    assert "<secret" not in page
+    assert {html.unescape(line) for line in re.findall(">(username .*)</pre>", intended)} == {
+        "username admin secret 0 [redacted]",
+        "username ops secret 9 <secret logins/OPS>",
+        "username old secret 9 (on device)",
+    }
+    assert "hunter2" not in page
 
 
 async def test_the_order_of_devices_holds_across_pages_and_filters(view, monkeypatch):
