@@ -1,14 +1,15 @@
 """Changes and configurations in the words of `nac diff`. This is CPU work, so call it in a thread."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.cli.ui.devices import split_numbers
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.iosxe.explain.commands import format_commands, format_configuration
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff
 from gitops_ctl.iosxe.explain.device_spec import read_device_spec
@@ -52,7 +53,10 @@ def show_configuration(obj: JsonObject, *, now: datetime) -> ShownConfiguration:
         pending = show_diff(read_observation(parse(IOSXEConfig, obj), now=now))
     except Refused as error:  # a newer version wrote it; the rest of the page still holds
         pending = ShownChange((f"! not compared: {error.message}",), ())
-    return ShownConfiguration(pending, tuple(format_configuration(read_device_spec(obj))))
+    # The top of the page has the condition's message, which a note would repeat.
+    repeated = f": {get_str(get_condition(get_object(obj, 'status'), 'Ready') or EMPTY, 'message')}"
+    lines = tuple(line.removesuffix(repeated) if line.startswith("!") else line for line in pending.lines)
+    return ShownConfiguration(replace(pending, lines=lines), tuple(format_configuration(read_device_spec(obj))))
 
 
 def group_changes(changes: Sequence[tuple[str, ShownChange]]) -> list[tuple[list[str], ShownChange]]:

@@ -8,6 +8,7 @@ from functools import cached_property
 from typing import Final
 
 from gitops_ctl.cli.nac.commit_specs import ChangedSpecs
+from gitops_ctl.cli.reasons.catalog import load_meanings
 from gitops_ctl.cli.ui.commits import CommitRow
 from gitops_ctl.cli.ui.devices import split_numbers
 from gitops_ctl.cli.ui.snapshot import Key, Snapshot
@@ -23,6 +24,12 @@ _COLORS: Final = {
     **dict.fromkeys((Stage.APPLIED, Stage.UNCHANGED), "True"),
     **dict.fromkeys((Stage.COMPARED, Stage.PAUSED, Stage.SUPERSEDED), "neutral"),
 }
+
+
+def explain_reason(reason: str) -> str:
+    """Return what the reason of a write means. The history of a device keeps no message."""
+    meanings = load_meanings().get(reason, ())
+    return next((item.meaning.replace("`", "") for item in meanings if "IOSXEConfig" in item.where), "")
 
 
 def get_stage_color(stage: Stage | None) -> str:
@@ -54,7 +61,7 @@ class CommitDevice:
         if self.progress is None:
             return self.note
         message = self.progress.message.partition("; ")[0] if self.stage is Stage.HALTED else self.progress.message
-        return ": ".join(filter(None, (self.progress.reason, message)))
+        return ": ".join(filter(None, (self.progress.reason, message or explain_reason(self.progress.reason))))
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,7 +18,7 @@ from typing import Final
 from aiohttp import web
 
 from gitops_ctl.cli.templating import read_asset, render_template
-from gitops_ctl.cli.ui.commit_progress import get_stage_color
+from gitops_ctl.cli.ui.commit_progress import explain_reason, get_stage_color
 from gitops_ctl.cli.ui.links import Links, list_sections
 from gitops_ctl.cli.ui.page_request import PageRequest, Values
 from gitops_ctl.cli.ui.pages import PAGES, Page
@@ -143,6 +143,7 @@ async def _serve_page(reader: ViewReader, links: Links, page: Page, request: web
         state=state,
         links=links,
         sections=list_sections(state.snapshot if state else None),
+        explain_reason=explain_reason,
         get_stage_color=get_stage_color,
         options=reader.options,
         forbidden=[kind for kind in page.kinds if state is not None and kind in state.snapshot.forbidden],

@@ -15,6 +15,7 @@ from yarl import URL
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.ui import paging, reader
+from gitops_ctl.cli.ui.commit_progress import explain_reason
 from gitops_ctl.cli.ui.paging import PAGE_SIZE
 from gitops_ctl.cli.ui.reader import ViewOptions
 from gitops_ctl.cli.ui.server import serve_view
@@ -205,9 +206,8 @@ async def add_history(view, path):
 async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path):
     failed, _ = await add_history(view, tmp_path / "repo")
     page = await view.read(f"commits/{failed[:8]}")
-    assert [read_cells(page, label) for label in ("Device", "Stage", "Why")] == [
-        *(["sw1", "sw2"], ["RolledBack", "Halted"], ["ManagementPathLost", "CommitFailed"])
-    ]
+    assert [read_cells(page, label) for label in ("Device", "Stage")] == [*(["sw1", "sw2"], ["RolledBack", "Halted"])]
+    assert [cell.partition(":")[0] for cell in read_cells(page, "Why")] == ["ManagementPathLost", "CommitFailed"]
     assert read_lines(page, "data") == ["~ vlan.vlans[id=30].name: users -> guests"]
     assert read_lines(page, "commands") == ["vlan 30", " name guests"]
     assert "<b>guests" not in page
@@ -218,7 +218,8 @@ async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path)
             ("False", "1 Halted"),
         ]
     assert 'badge True">Accepted' not in page
-    assert "RolledBack ManagementPathLost" in read_cells(await view.read("devices/team-a/sw1"), "Result")
+    (write,) = read_cells(await view.read("devices/team-a/sw1"), "Result")
+    assert write == f"RolledBack ManagementPathLost {explain_reason('ManagementPathLost') or 'a meaning'}"
     for unknown in ("f" * 40, "HEAD", failed[:2]):
         await view.read(f"commits/{unknown}", status=404)
 
