@@ -4,7 +4,7 @@ import heapq
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Final
 
 from gitops_ctl.cli.nac.commit_specs import ChangedSpecs
@@ -26,10 +26,12 @@ _COLORS: Final = {
 }
 
 
+@lru_cache(maxsize=256)
 def explain_reason(reason: str) -> str:
-    """Return what the reason of a write means. The history of a device keeps no message."""
+    """Return the first sentence on the reason of a write. The history of a device keeps no message."""
     meanings = load_meanings().get(reason, ())
-    return next((item.meaning.replace("`", "") for item in meanings if "IOSXEConfig" in item.where), "")
+    meaning = next((item.meaning for item in meanings if "IOSXEConfig" in item.where), "")
+    return meaning.partition(". ")[0].removesuffix(".").replace("`", "")
 
 
 def get_stage_color(stage: Stage | None) -> str:

@@ -219,7 +219,7 @@ async def test_a_commit_shows_what_it_changed_and_how_far_it_got(view, tmp_path)
         ]
     assert 'badge True">Accepted' not in page
     (write,) = read_cells(await view.read("devices/team-a/sw1"), "Result")
-    assert write == f"RolledBack ManagementPathLost {explain_reason('ManagementPathLost') or 'a meaning'}"
+    assert write == f"RolledBack ManagementPathLost {explain_reason('ManagementPathLost')}"
     for unknown in ("f" * 40, "HEAD", failed[:2]):
         await view.read(f"commits/{unknown}", status=404)
 
