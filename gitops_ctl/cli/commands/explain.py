@@ -271,7 +271,7 @@ def _describe_kept(sync: JsonObject, object_id: ObjectId) -> dict[str, JsonValue
     """Describe a kept object. Only the message of the Ready condition lists those."""
     message = get_str(get_condition(get_object(sync, "status"), "Ready") or EMPTY, "message")
     kept = message.partition("kept intentionally: ")[2]
-    return {"kept": kept} if f"{object_id}: " in kept else {}
+    return {"kept": kept} if f"{object_id}: " in kept or f"{object_id}, " in kept else {}
 
 
 def _describe_unlisted(sync: JsonObject) -> dict[str, JsonValue]:

@@ -10,6 +10,7 @@ import click
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
 from gitops_ctl.cli.cni_status import is_acceptable, list_migration_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.held_objects import format_held_objects, shorten_held_message
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
 from gitops_ctl.cli.manager_hint import fetch_manager_hint
@@ -18,7 +19,6 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
 from gitops_ctl.cli.scheduling.status import is_running, list_model_summaries, topology_summaries
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_objects, get_str
 
@@ -104,11 +104,14 @@ def _find_running_check(item: JsonObject) -> JsonObject:
 def _print_table(items: Sequence[JsonObject], *, form: OutputFormat, repaint: bool) -> None:
     if repaint:
         click.clear()
-    rows = tuple(_format_row(item) for item in items)
+    has_details = form is OutputFormat.TABLE
+    rows = tuple(
+        _format_row({**item, "message": shorten_held_message(item)} if has_details else item) for item in items
+    )
     names = tuple(f"{get_str(item, 'kind').lower()}/{get_str(item, 'name')}" for item in items)
     table = Table(_COLUMNS, rows, droppable=("SINCE", "REVISION"))
     write_result(CommandResult("StatusList", {"items": list(items)}, table, names), form=form)
-    if form is OutputFormat.TABLE:
+    if has_details:
         if not items:
             echo("no GitSources or Syncs found; create them with `gitops-ctl bootstrap`", err=True)
         for item in items:
@@ -136,10 +139,7 @@ def _print_details(item: JsonObject) -> None:
     held = get_objects(item, "held")
     if held:
         echo("", f"{label}: {get_int(item, 'heldCount', default=len(held))} held")
-        # List root causes before the objects that only wait for them.
-        for entry in sorted(held, key=lambda entry: get_str(entry, "reason") == ErrorCode.DEPENDENCY_NOT_READY.reason):
-            where = f" ({get_str(entry, 'file')}:{get_int(entry, 'line')})" if get_str(entry, "file") else ""
-            echo(f"  {get_str(entry, 'object')}{where}: {get_str(entry, 'reason')}: {get_str(entry, 'message')}")
+        echo(*format_held_objects(held))
         _print_remainder(get_int(item, "heldCount") - len(held))
     drift = get_objects(item, "drift")
     if drift:

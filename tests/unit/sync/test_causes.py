@@ -2,7 +2,9 @@
 
 from datetime import UTC, datetime
 
-from gitops_ctl.cli.held_objects import format_held_objects, shorten_held_message
+from gitops_ctl.cli.commands.status import _print_table, summarize_object
+from gitops_ctl.cli.kinds import SYNC
+from gitops_ctl.cli.output import OutputFormat
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import ObjectId
@@ -17,14 +19,15 @@ def forbid(name):
     return f'ciscodevices.cisco.vk "{name}" is forbidden: User "sync" cannot patch resource "ciscodevices"'
 
 
-def test_five_forbidden_devices_have_one_cause_in_the_condition_and_one_in_status():
+def test_five_forbidden_devices_have_one_cause_in_the_condition_and_one_in_status(capsys):
     ids = [ObjectId("cisco.vk", "CiscoDevice", "lab", name) for name in NAMES]
     held = [HeldObject(item, ErrorCode.FORBIDDEN, forbid(item.name), "a.yaml", 1, "ApplyRefused") for item in ids]
     outcome = SyncOutcome(revision="a" * 40, complete=True, held=held)
     status = build_status(outcome, name="site", previous={}, generation=1, now=datetime(2026, 1, 1, tzinfo=UTC))
     ready = get_condition(status, "Ready")
-    cell = shorten_held_message({**ready, "held": status["held"]})
-    for text in (ready["message"], "\n".join((cell, *format_held_objects(status["held"])))):
+    sync = {"metadata": {"name": "site", "namespace": "lab", "generation": 1}, "status": status}
+    _print_table([summarize_object(SYNC, sync)], form=OutputFormat.TABLE, repaint=False)
+    for text in (ready["message"], capsys.readouterr().out):
         assert [text.count(part) for part in (*map(str, ids), "forbidden", "gitops-ctl rights")] == [1] * 7
     assert [entry["message"] for entry in status["held"]] == [forbid(name) for name in NAMES]
 

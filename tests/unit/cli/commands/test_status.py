@@ -219,7 +219,7 @@ def test_explain_reports_when_a_status_lists_a_part_of_what_is_held_and_how_many
 
 
 def test_explain_reports_why_an_object_is_kept() -> None:
-    why = f"{NAME}: its annotation disables prune"
+    why = f"{NAME}, ConfigMap/lab/z: its annotation disables prune"
     sync: JsonObject = {"status": {"conditions": [{"type": "Ready", "message": f"applied; kept intentionally: {why}"}]}}
     assert _describe_state(sync, NAME)["kept"] == why
     assert "kept" not in _describe_state(sync, ObjectId.parse("ConfigMap/lab/other"))
