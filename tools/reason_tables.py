@@ -2,7 +2,7 @@
 
 A table is extracted if the comment `<!-- explain: WHERE -->` or `<!-- explain: WHERE | ACTION -->` precedes it. WHERE
 says where its words appear, and ACTION serves the rows that have no action of their own. The words are the names in
-backticks of the column whose title starts with "Reason", or else of the first column.
+backticks of the column whose title starts with "Reason" or "Result", or else of the first column.
 """
 
 import json
@@ -14,10 +14,10 @@ from pathlib import Path
 _MARKED_TABLE = re.compile(r"^<!-- explain: ([^|\n]+?)(?: \| (.+?))? -->\n\n((?:\|.*\n?)+)", re.MULTILINE)
 _WORD = re.compile(r"`(?:(?:True|False|Unknown)[ /])?(?!True`|False`)([A-Z][A-Za-z0-9]+)`")
 _LINK = re.compile(r"\[([^\]]+)\]\(([^)#]*)(#[^)]*)?\)")
-_FIELDS = {"Meaning": "meaning", "Cause": "meaning", "What happens": "meaning", "What holds": "meaning"} | {
-    "Action": "action",
-    "Fix": "action",
-    "Next": "action",
+_ORDER = ("where", "meaning", "action")
+_FIELDS = {
+    **dict.fromkeys(("Meaning", "Cause", "What happens", "What holds"), "meaning"),
+    **dict.fromkeys(("Action", "Fix", "Next"), "action"),
 }
 
 
@@ -36,14 +36,14 @@ def extract_rows(text: str, page: Path) -> Iterator[dict[str, object]]:
     """
     for where, default_action, table in _MARKED_TABLE.findall(text):
         titles, _, *rows = (_split_cells(line) for line in table.splitlines())
-        key = next((title for title in titles if title.startswith("Reason")), titles[0])
+        key = next((title for title in titles if title.startswith(("Reason", "Result"))), titles[0])
         for row in rows:
             cells = dict(zip(titles, row, strict=True))
             if words := _WORD.findall(cells.pop(key)):
-                fields = {"where": where, "meaning": "", "action": default_action} | _read_cells(cells, where=where)
+                fields = {"action": default_action} | _read_cells(cells, where=where)
                 if not all(fields.values()):
                     raise ValueError(f"{page}: the row of {words[0]} needs a meaning and an action")
-                yield {"words": words, **_replace_links(fields, page)}
+                yield {"words": words, **_replace_links({name: fields[name] for name in _ORDER}, page)}
 
 
 def _split_cells(line: str) -> list[str]:
@@ -52,7 +52,7 @@ def _split_cells(line: str) -> list[str]:
 
 def _read_cells(cells: dict[str, str], *, where: str) -> dict[str, str]:
     """Sort the cells into the three fields. A phase or a condition belongs to the place, any other to the meaning."""
-    fields = {"where": where}
+    fields, details = {"where": where}, []
     for title, cell in cells.items():
         if not cell:
             continue
@@ -61,8 +61,8 @@ def _read_cells(cells: dict[str, str], *, where: str) -> dict[str, str]:
         elif title in _FIELDS:
             fields[_FIELDS[title]] = cell
         else:
-            fields["meaning"] = f"{fields.get('meaning', '')} {title}: {cell}".strip()
-    return fields
+            details.append(f"{title}: {cell.removesuffix('.')}.")
+    return fields | {"meaning": " ".join((fields.get("meaning", ""), *details)).strip()}
 
 
 def _replace_links(fields: dict[str, str], page: Path) -> dict[str, object]:
