@@ -2,7 +2,7 @@
 
 A table is extracted if the comment `<!-- explain: WHERE -->` or `<!-- explain: WHERE | ACTION -->` precedes it. WHERE
 says where its words appear, and ACTION serves the rows that have no action of their own. The words are the names in
-backticks of the column whose title starts with "Reason" or "Result", or else of the first column.
+backticks of the column whose title starts with "Reason", or else of the first column that has any.
 """
 
 import json
@@ -32,11 +32,14 @@ def extract_rows(text: str, page: Path) -> Iterator[dict[str, object]]:
     """Yield the rows of the marked tables of one page.
 
     Raises:
-        ValueError: a row lacks its meaning or its action.
+        ValueError: a table has no words, or a row lacks its meaning or its action.
     """
     for where, default_action, table in _MARKED_TABLE.findall(text):
         titles, _, *rows = (_split_cells(line) for line in table.splitlines())
-        key = next((title for title in titles if title.startswith(("Reason", "Result"))), titles[0])
+        named = [title for index, title in enumerate(titles) if any(_WORD.search(row[index]) for row in rows)]
+        if not named:
+            raise ValueError(f"{page}: the table of {where} names no reason")
+        key = next((title for title in named if title.startswith("Reason")), named[0])
         for row in rows:
             cells = dict(zip(titles, row, strict=True))
             if words := _WORD.findall(cells.pop(key)):
