@@ -11251,6 +11251,12 @@ spec:
                     secret:
                       type: boolean
                       description: The value is a secret, which the write sets, replaces or removes.
+                    keptSteps:
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                      description: For a removal, the number of nodes at the start of `path` that stay. The others are removed
+                        with their content.
                     resent:
                       enum:
                       - VrfChange
@@ -11350,6 +11356,12 @@ spec:
                         secret:
                           type: boolean
                           description: The value is a secret, which the write sets, replaces or removes.
+                        keptSteps:
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                          description: For a removal, the number of nodes at the start of `path` that stay. The others are
+                            removed with their content.
                         resent:
                           enum:
                           - VrfChange

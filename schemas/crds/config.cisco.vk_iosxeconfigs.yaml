@@ -397,6 +397,12 @@ spec:
                     secret:
                       type: boolean
                       description: The value is a secret, which the write sets, replaces or removes.
+                    keptSteps:
+                      maximum: 2147483647
+                      minimum: 0
+                      type: integer
+                      description: For a removal, the number of nodes at the start of `path` that stay. The others are removed
+                        with their content.
                     resent:
                       enum:
                       - VrfChange
@@ -496,6 +502,12 @@ spec:
                         secret:
                           type: boolean
                           description: The value is a secret, which the write sets, replaces or removes.
+                        keptSteps:
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                          description: For a removal, the number of nodes at the start of `path` that stay. The others are
+                            removed with their content.
                         resent:
                           enum:
                           - VrfChange

@@ -245,6 +245,8 @@ class DriftEntry(Model):
     """The value was written and did not come back. It is not sent again until it changes in Git or on the device."""
     secret: bool | None = None
     """The value is a secret, which the write sets, replaces or removes."""
+    kept_steps: Count | None = None
+    """For a removal, the number of nodes at the start of `path` that stay. The others are removed with their content."""
     resent: ResendCause | None = None
     """The value does not differ. It is sent again because of another change, for this cause."""
 

@@ -110,6 +110,8 @@ class _TreeBuilder:
         """Return the entries of a list; none if it is no list whose keys tell its entries apart."""
         entries: dict[Step, tuple[DataNode, Any]] = {}
         for index, item in enumerate(value) if names and isinstance(value, list | tuple) else ():
+            if item is None:
+                continue
             pointer = f"{parent.pointer}/{name}/{index}"
             given = [
                 self._read_value(DataNode("value", key, (), f"{pointer}/{key}"), item[key], shape.children[key])

@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import Final, cast
 
 from gitops_ctl.api.cisco.iosxe_config_status import MAX_DRIFT_VALUE_LENGTH, RESEND_CAUSES
-from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.explain import device_data
 from gitops_ctl.iosxe.explain.data_diff import SECRET_NOTES, DataChange, DataDiff, Operation, diff_data, format_text
@@ -18,7 +18,6 @@ from gitops_ctl.iosxe.explain.data_tree import DataKey, DataNode, Step, build_da
 from gitops_ctl.iosxe.explain.device_data import Trail, list_path_keys, parse_trail
 from gitops_ctl.iosxe.explain.device_spec import read_device_spec
 from gitops_ctl.iosxe.mapping.engine import InvalidConfiguration, render_configuration
-from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 from gitops_ctl.nac.model import KEPT_SECRET
@@ -33,19 +32,17 @@ class DriftReader:
 
     Attributes:
         secrets: `secret/key` by pointer.
-        retained: the YANG paths of entries that stay, although they have left the data.
     """
 
     configuration: JsonObject
     secrets: Mapping[str, str]
     profile: Profile
-    retained: Sequence[str] = ()
 
     @classmethod
     def from_object(cls, obj: JsonObject) -> "DriftReader":
         spec, status = read_device_spec(obj), get_object(obj, "status")
         profile = Profile(get_str(status, "deviceRelease"), get_str(status, "devicePlatform"))
-        return cls(spec.configuration, spec.secrets, profile, [str(path) for path in get_list(status, "retained")])
+        return cls(spec.configuration, spec.secrets, profile)
 
     @cached_property
     def _declared(self) -> DataNode:
@@ -132,12 +129,12 @@ class DriftReader:
 
     def _read_sides(self, entries: Sequence[tuple[JsonObject, Trail]]) -> tuple[DataNode, DataNode]:
         names = sorted({key for _, trail in entries for key in device_data.find_table_keys(trail)})
-        after, labels = self._render(names)
+        after, labels = self._render(names, [trail for _, trail in entries])
         entries = [(entry, _find_secret_keys(after, trail, get_str(entry, "pointer"))) for entry, trail in entries]
         device_data.keep_interfaces(after, [trail for _, trail in entries])
-        for trail in (parse_trail(path, self.profile) for path in self.retained if REDACTED not in path):
-            if trail and any(_is_below(other, trail) for _, other in entries):
-                device_data.set_node(after, trail, "")
+        for entry, trail in entries:
+            if kept := trail[: get_int(entry, "keptSteps")]:
+                device_data.set_node(after, kept, "")
         for entry, trail in entries:
             value = get_str(entry, "desired")
             if value and (value != REDACTED or get_bool(entry, "restores")):
@@ -152,16 +149,20 @@ class DriftReader:
         old, new = (build_data_tree(device_data.read_data(tree, names), labels) for tree in (before, after))
         return old, new
 
-    def _render(self, names: Sequence[str]) -> tuple[ConfigNode, dict[str, str]]:
+    def _render(self, names: Sequence[str], trails: Sequence[Trail]) -> tuple[ConfigNode, dict[str, str]]:
         """Return the tree of some top-level keys, and the source of each secret. No secret value gets into the tree."""
-        labels = {pointer: name for pointer, name in self.secrets.items() if pointer[1:].partition("/")[0] in names}
-        for top in (member for member in self._declared.members.values() if member.name in names):
-            for node in top.walk():
-                if node.hidden and node.kind == "value" and node.pointer not in labels:
-                    labels[node.pointer] = KEPT_SECRET if node.items == (KEPT_SECRET,) else ""
         configuration = {name: self.configuration[name] for name in names if name in self.configuration}
-        if not configuration:
-            return ConfigNode(load_facts(self.profile)), labels
+        if ports := get_objects(configuration, "interfaces", "ethernets"):
+            # Most of a switch is ports. None keeps the positions, which the pointers have.
+            wanted = {node.keys[0].partition(".")[0] for trail in trails for node in trail if node.keys}
+            kept = [port if str(port.get("id")).partition(".")[0] in wanted else None for port in ports]
+            configuration["interfaces"] = {**get_object(configuration, "interfaces"), "ethernets": kept}
+        labels = {}
+        for node in (node for node in build_data_tree(configuration, self.secrets).walk() if node.hidden):
+            if node.kind == "value":
+                labels[node.pointer] = self.secrets.get(node.pointer, KEPT_SECRET * (node.items == (KEPT_SECRET,)))
+            else:
+                labels |= {key: name for key, name in self.secrets.items() if key.startswith(f"{node.pointer}/")}
         release, platform = self.profile.release, self.profile.platform
         tree = render_configuration(configuration, secret_pointers=labels, release=release, platform=platform)
         return device_data.copy_tree(tree), labels
@@ -180,7 +181,3 @@ def _find_secret_keys(root: ConfigNode, trail: Trail, pointer: str) -> Trail:
             node = children.get(step.node_id)
         result.append(node or step)
     return tuple(result)
-
-
-def _is_below(trail: Trail, parent: Trail) -> bool:
-    return [node.node_id for node in trail[: len(parent)]] == [node.node_id for node in parent]

@@ -50,7 +50,7 @@ def read_observation(
         return replace(empty, notes=tuple(notes))
     secrets = {ref.pointer: f"{ref.name}/{ref.key}" for ref in config.spec.secret_refs}
     profile = Profile(status.device_release or "", status.device_platform or "")
-    reader = DriftReader(config.spec.source.inline, secrets, profile, status.retained)  # type: ignore[arg-type]
+    reader = DriftReader(config.spec.source.inline, secrets, profile)  # type: ignore[arg-type]
     for entry in (entry for entry in drift.entries if entry.unverified):
         location = entry.pointer and locate(entry.pointer)
         name = format_key(reader.name_place(entry.path, entry.pointer)) + (location and f" ({location})")

@@ -1,6 +1,7 @@
 """Lists differences leaf by leaf, without secrets."""
 
 from collections.abc import Iterable, Iterator
+from dataclasses import replace
 from typing import Literal
 
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
@@ -79,11 +80,14 @@ def _list_removed(
     record, is_hidden = find_record(node, parent, mask)
     path = (*steps, node.format_step(secret=is_hidden))
     for child in node.children.values():
-        yield from _list_removed(child, record or Ownership(key=parent.key), mask, path, cause)
+        below = _list_removed(child, record or Ownership(key=parent.key), mask, path, cause)
+        yield from (replace(change, kept_steps=len(steps)) for change in below)
     if not node.children:
         key = record.key if record else (cause and cause.key) or parent.key
         value = node.format_value(secret=bool(record and record.fingerprint))
-        yield Change("remove", path, cause.pointer if cause and cause.absent else "", key, observed=value)
+        yield Change(
+            "remove", path, cause.pointer if cause and cause.absent else "", key, observed=value, kept_steps=len(steps)
+        )
 
 
 def diff_trees(old: DesiredConfig, new: DesiredConfig) -> tuple[Change, ...]:

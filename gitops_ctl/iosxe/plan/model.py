@@ -26,6 +26,7 @@ class Change:
         desired, observed: the value, `present` for a node without one, or empty if the node is absent.
         fingerprint: set for a secret or write-only leaf, whose value is not compared with the device.
         restores: the change writes back what the device had before the data that has left Git.
+        kept_steps: for a removal, the number of steps that stay.
     """
 
     operation: Literal["create", "update", "remove", "move"]
@@ -36,6 +37,7 @@ class Change:
     observed: str = ""
     fingerprint: str = ""
     restores: bool = False
+    kept_steps: int = field(default=0, compare=False)
 
     @property
     def path(self) -> str:

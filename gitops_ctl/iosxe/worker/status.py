@@ -209,6 +209,7 @@ def _build_drift_entry(change: Change, resent: ResendCause | None = None, is_unv
         restores=change.restores or None,
         unverified=is_unverified or None,
         secret=change.is_redacted or None,
+        kept_steps=change.kept_steps or None,
         resent=resent,
     )
 

@@ -47,7 +47,7 @@ def a_full_config() -> dict[str, Any]:
     verdict = {"generation": 1, "reason": "Canary", "message": "this device goes first"}
     origin = {"commit": COMMIT, "signer": "network-author"}
     entry = {"operation": "update", "pointer": "/vlan", "path": "/native/vlan", "desired": "a", "observed": "b"}
-    entry |= {"restores": True, "unverified": True, "secret": True, "resent": "VrfChange"}
+    entry |= {"restores": True, "unverified": True, "secret": True, "keptSteps": 1, "resent": "VrfChange"}
     tree = a_config(
         metadata={"namespace": "team-a"},
         modelSource={

@@ -19,9 +19,10 @@ def build_spec(text, secrets=None):
     return replace(read_device_spec({"spec": {"source": {"inline": yaml.safe_load(text)}}}), secrets=secrets or {})
 
 
-def read_drift(old, new):
+def read_drift(old, new, *, owned=None):
+    """`owned` is the part of `old` that came from Git; by default all of it."""
     before, after = (render_configuration(yaml.safe_load(text)) for text in (old, new))
-    plan = compute_plan(before, parse_native(None), Ownership())
+    plan = compute_plan(render_configuration(yaml.safe_load(owned or old)), parse_native(None), Ownership())
     changes = compute_plan(after, parse_native(build_native(before, redact=False)), plan.ownership).changes
     entries = set_differences(IOSXEConfigStatus(), changes, (), (), ()).drift.entries
     return DriftReader(yaml.safe_load(new), {}, Profile()).compare([entry.to_dict() for entry in entries])

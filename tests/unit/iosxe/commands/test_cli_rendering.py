@@ -61,6 +61,11 @@ def test_two_revisions_and_a_status_give_the_same_commands(old, new, lines):
     assert format_commands(read_drift(old, new)) == lines
 
 
+def test_a_list_that_stays_on_the_device_is_not_shown_as_removed():
+    diff = read_drift(acl(RULE % 8443, LAST), "{}", owned=acl(LAST))
+    assert format_commands(diff) == ["ip access-list extended WEB", " no 90"]
+
+
 def test_vlans_that_the_data_only_adds_are_removed_again():
     diff = compare_specs(build_spec(trunk("add: [10]")), build_spec(trunk("add: [20]")))
     assert format_commands(diff.data)[1:] == [
