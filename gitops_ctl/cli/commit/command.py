@@ -13,7 +13,14 @@ from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_los
 from gitops_ctl.cli.commit.cluster import ClusterView, read_cluster
 from gitops_ctl.cli.commit.draft import Draft, build_draft, require_plain_head
 from gitops_ctl.cli.commit.publishing import describe_next_step, find_push_arguments, sign_draft
-from gitops_ctl.cli.commit.review import build_diffs, list_enforced, print_left_out, print_review
+from gitops_ctl.cli.commit.review import (
+    add_released_writes,
+    build_diffs,
+    list_enforced,
+    list_opt_ins,
+    print_left_out,
+    print_review,
+)
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options
 from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.nac.commit_specs import ChangedSpecs, load_changed_specs
@@ -108,9 +115,13 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
         print_left_out(draft)
         return
     check_draft(draft, updates, changed.files)
-    enforced = list_enforced(changed, request.target.namespace)
-    view = read_cluster(request.target, checkout, [(key, spec.device) for key, spec in enforced.items()])
-    diffs = build_diffs(checkout.store, changed, view, request.target.namespace)
+    namespace = request.target.namespace
+    opt_ins = list_opt_ins(checkout.store, changed, namespace)
+    # A resolved IOSXEConfig has the name of its CiscoDevice.
+    wanted = {key: key.name for key in opt_ins}
+    wanted |= {key: spec.device for key, spec in list_enforced(changed, namespace).items()}
+    view = read_cluster(request.target, checkout, wanted.items())
+    diffs = add_released_writes(build_diffs(checkout.store, changed, view, namespace), changed, opt_ins, view)
     print_review(draft, changed, diffs, view)
     message = request.message.strip() or _build_message(changed, diffs)
     trust = TrustCheck.build(checkout, draft.parent, policy_path=request.policy_path)

@@ -1,24 +1,25 @@
 """Show what a draft changes on each device, and what its write will wait for."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import replace
 
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
 from gitops_ctl.cli.commit.cluster import ClusterView
 from gitops_ctl.cli.commit.draft import Draft
-from gitops_ctl.cli.nac.commit_specs import ChangedSpecs
+from gitops_ctl.cli.nac.commit_specs import ChangedSpecs, load_devices
 from gitops_ctl.cli.nac.diff_output import print_diffs
 from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject
-from gitops_ctl.documents.files.selection import is_document_name
-from gitops_ctl.documents.loader import load
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_str
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
 from gitops_ctl.iosxe.explain.enforcing import add_comparison
 from gitops_ctl.iosxe.explain.forecast import PlannedWrite, forecast_obstacles
+from gitops_ctl.iosxe.explain.observation import read_observation
 
 
 def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeviceSpec]:
@@ -33,7 +34,7 @@ def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName,
 def build_diffs(store: ObjectStore, changed: ChangedSpecs, view: ClusterView, namespace: str) -> list[DeviceDiff]:
     """Return the diff of each device, with all that enforcing writes and with its obstacles as notes."""
     enforced, before = list_enforced(changed, namespace), {spec.id: spec for spec in changed.before}
-    devices = dict(_load_changed_devices(store, changed, namespace))
+    devices = _load_changed_devices(store, changed, namespace)
     diffs = []
     for diff in compare_fleets(changed.before, changed.after):
         key = NamespacedName(diff.namespace or namespace, diff.name)
@@ -51,14 +52,40 @@ def build_diffs(store: ObjectStore, changed: ChangedSpecs, view: ClusterView, na
 
 
 def _load_changed_devices(
-    store: ObjectStore, changed: ChangedSpecs, namespace: str
-) -> Iterator[tuple[NamespacedName, JsonObject]]:
-    """Yield the CiscoDevices that the commit itself brings, such as with an opt-in."""
-    for file in changed.files:
-        data = store.blob(file.new.id) if file.new and file.new.is_file and is_document_name(file.path) else b""
-        for document in load(data, file=file.path).documents if b"CiscoDevice" in data else ():
-            if document.id.kind == "CiscoDevice":
-                yield NamespacedName(document.id.namespace or namespace, document.id.name), document.tree
+    store: ObjectStore, changed: ChangedSpecs, namespace: str, *, old: bool = False
+) -> dict[NamespacedName, JsonObject]:
+    return {
+        NamespacedName(document.id.namespace or namespace, document.id.name): document.tree
+        for file in changed.files
+        for document in load_devices(store, file.path, file.old if old else file.new)
+    }
+
+
+def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> list[NamespacedName]:
+    """Return the existing CiscoDevices that the commit lets take writes without a rollback."""
+    before, after = (_load_changed_devices(store, changed, namespace, old=old) for old in (True, False))
+    field = ("spec", "allowUnconfirmedWrites")
+    return [key for key in sorted(before) if get_bool(after.get(key, EMPTY), *field) > get_bool(before[key], *field)]
+
+
+def add_released_writes(
+    diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
+) -> list[DeviceDiff]:
+    """Add the writes that were waiting, and that an opt-in or a consent in the commit may let through."""
+    by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
+    consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
+    for key in dict.fromkeys((*opt_ins, *(key for key in consents if key in by_key))):
+        diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
+        notes = ["allowUnconfirmedWrites: the device is written to without a rollback"] if key in opt_ins else []
+        is_enforced = get_str(live, "spec", "driftPolicy") == "revert"
+        waiting = read_observation(parse(IOSXEConfig, live)) if is_enforced else None
+        if waiting and waiting.changes:
+            notes.append("the write that is waiting on this device is listed here")
+            diff = replace(diff, pending=waiting)
+        elif not live or (waiting and not waiting.is_empty):
+            notes.append("a write may be waiting for this; see `gitops-ctl nac diff --observed`")
+        by_key[key] = replace(diff, notes=(*diff.notes, *notes))
+    return [by_key[key] for key in sorted(by_key)]
 
 
 def print_review(draft: Draft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff], view: ClusterView) -> None:

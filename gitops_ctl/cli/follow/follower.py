@@ -23,14 +23,12 @@ from gitops_ctl.cli.follow.steps import (
 from gitops_ctl.cli.history import Checkout
 from gitops_ctl.cli.kinds import GIT_SOURCE, IOSXE_CONFIG, SYNC, CliKind
 from gitops_ctl.cli.listing import list_visible_objects
-from gitops_ctl.cli.nac.commit_specs import load_changed_specs
+from gitops_ctl.cli.nac.commit_specs import load_changed_specs, load_devices
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, NotFound, Refused, TransientError
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.documents.files.selection import is_document_name
-from gitops_ctl.documents.loader import load
 from gitops_ctl.git.git_cli import run_git
 from gitops_ctl.git.history import is_ancestor, list_commits_between, list_reachable
 from gitops_ctl.git.tree import PathChange
@@ -135,11 +133,14 @@ class CommitFollower:
                 steps = await read()
 
     def _show(self, steps: Sequence[Step]) -> bool:
-        news = [s for s in steps if self._shown.get((s.kind, s.namespace, s.name)) != (s.stage, s.reason)]
-        for step in news:
-            self._shown[step.kind, step.namespace, step.name] = (step.stage, step.reason)
-            self._report(step)
-        return bool(news)
+        is_new = False
+        for step in steps:
+            # A write passes through many reasons in a few seconds.
+            state = (step.stage, "" if step.stage is Stage.WRITING else step.reason)
+            if self._shown.get(key := (step.kind, step.namespace, step.name)) != state:
+                self._shown[key], is_new = state, True
+                self._report(step)
+        return is_new
 
     async def _request_reconcile(self, kind: CliKind, key: NamespacedName) -> None:
         """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""
@@ -215,11 +216,10 @@ class CommitFollower:
         devices = {
             NamespacedName(document.id.namespace or _get_target_namespace(sync), document.id.name)
             for file in files
-            if file.old and file.new and file.new.is_file and is_document_name(file.path)
-            if b"CiscoDevice" in (data := self._store.blob(file.new.id))
-            for document in load(data, file=file.path).documents
+            if file.old is not None
+            for document in load_devices(self._store, file.path, file.new)
             for sync in syncs
-            if document.id.kind == "CiscoDevice" and reads_file(sync, file.path)
+            if reads_file(sync, file.path)
         }
         return {
             NamespacedName.from_object(config): True

@@ -90,7 +90,7 @@ def assess_source(source: JsonObject, commit: FollowedCommit, *, is_fresh: bool)
         return _block_suspended(step, "gsrc")
     if rejected and is_observed and (is_fresh or commit.is_ancestor(rejected, commit.id)):
         command = get_str(status, "rejected", "recoverCommand")
-        return replace(step, stage=Stage.BLOCKED, next_step=f"run `{command}`" if command else "")
+        return replace(step, stage=Stage.BLOCKED, next_step="" if command in step.message else f"run `{command}`")
     has_fetched = get_str(get_ready_condition(source), "status") == "True" or bool(rejected)
     if is_fresh and has_fetched and not is_observed:
         message = f"the commit is not on {describe_ref(source)} of {get_str(source, 'spec', 'url')}"

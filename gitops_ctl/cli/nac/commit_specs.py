@@ -10,7 +10,7 @@ from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import PathChange, diff_trees
 from gitops_ctl.git.tree_entries import TreeEntry
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec, read_device_spec
-from gitops_ctl.kube.resources import IOSXE_CONFIG
+from gitops_ctl.kube.resources import DEVICE, IOSXE_CONFIG, Resource
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,8 +36,8 @@ def load_changed_specs(store: ObjectStore, old: str, new: str) -> ChangedSpecs:
         NotFound, Refused: an object is missing or malformed.
     """
     files = diff_trees(store, store.links(old).tree if old else None, store.links(new).tree)
-    before = [document for file in files for document in _load_configs(store, file.path, file.old)]
-    after = [document for file in files for document in _load_configs(store, file.path, file.new)]
+    before = [document for file in files for document in _load_documents(store, file.path, file.old)]
+    after = [document for file in files for document in _load_documents(store, file.path, file.new)]
     trees = {document.id: document.tree for document in before}
     same = {document.id for document in after if trees.get(document.id) == document.tree}
     kept = {item.id for item in after if item.id in trees and trees[item.id].get("spec") == item.tree.get("spec")}
@@ -48,10 +48,17 @@ def load_changed_specs(store: ObjectStore, old: str, new: str) -> ChangedSpecs:
     return ChangedSpecs(files, read(before), read(after), frozenset(kept - same))
 
 
-def _load_configs(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
+def _load_documents(
+    store: ObjectStore, path: str, entry: TreeEntry | None, resource: Resource = IOSXE_CONFIG
+) -> Iterator[Document]:
     if entry is None or not entry.is_file or not is_document_name(path):
         return
     data = store.blob(entry.id)
-    if IOSXE_CONFIG.gvk.kind.encode() in data:
+    if resource.gvk.kind.encode() in data:
         documents = load(data, file=path, blob=entry.id).documents
-        yield from (document for document in documents if document.id.group_kind == IOSXE_CONFIG.gvk.group_kind)
+        yield from (document for document in documents if document.id.group_kind == resource.gvk.group_kind)
+
+
+def load_devices(store: ObjectStore, path: str, entry: TreeEntry | None) -> Iterator[Document]:
+    """Yield the CiscoDevices in one side of a changed file."""
+    return _load_documents(store, path, entry, DEVICE)

@@ -1,5 +1,6 @@
 """`gitops-ctl commit`, with real Git and a real signing key."""
 
+import json
 import subprocess
 from dataclasses import dataclass
 
@@ -157,6 +158,26 @@ def test_the_cluster_tells_of_a_missing_opt_in_and_that_no_push_is_needed(repo, 
     assert ("UnconfirmedWritesNotAllowed" in shown, "DeviceNotFound" in shown) == (True, True)
     with command.open_checkout(repo.checkout.root) as checkout:
         assert publishing.find_push_arguments(checkout, view.sources) == ()
+
+
+def test_an_opt_in_shows_the_write_that_waited_for_it(repo, monkeypatch):
+    metadata = {"name": "sw1", "namespace": "net"}
+    spec = {"driver": "XE", "address": "192.0.2.1", "allowUnconfirmedWrites": False}
+    device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
+    repo.checkout.write({"site/device.json": json.dumps(device)})
+    repo.checkout.resolve()
+    repo.checkout.commit()
+    repo.checkout.edit("site/device.json", "false", "true")
+    live = build_config({"system": {"hostname": "one"}}, driftPolicy="revert")
+    entry = {"operation": "create", "pointer": "/system/hostname", "path": "/hostname", "desired": "one"}
+    plan = {"generation": 1, "digest": "sha256:" + "a" * 64, "counts": {"create": 1}}
+    live |= {
+        "metadata": {**metadata, "generation": 1},
+        "status": {"plan": plan, "drift": {"total": 1, "entries": [entry]}},
+    }
+    monkeypatch.setattr(command, "read_cluster", lambda *_: ClusterView(configs={NamespacedName("net", "sw1"): live}))
+    monkeypatch.setattr(command, "check_draft", lambda *_: None)
+    assert "+ system.hostname: one" in repo.refuse().out
 
 
 VLANS = {"vlan": {"vlans": [{"id": number} for number in range(10, 20)]}}
