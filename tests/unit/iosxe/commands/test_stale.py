@@ -1,6 +1,8 @@
 """Data that was committed without `nac resolve` is not green in `verify` or in the pull request check."""
 
 import shlex
+import shutil
+from pathlib import Path
 
 import pytest
 
@@ -63,6 +65,18 @@ def test_a_linked_data_file_is_read_in_a_commit_too(resolved):
     (resolved.root / GROUP).symlink_to("../../shared.txt")
     resolved.commit()
     assert find_stale_in_commit(resolved.root, "HEAD") == []
+
+
+def test_the_resolved_file_of_a_controller_is_compared_too(checkout):
+    for directory in ("catalyst-center", "clusters/controllers/configs"):
+        shutil.copytree(Path(__file__).parents[4] / "examples-repo" / directory, checkout.root / directory)
+    assert find_stale_in_checkout(checkout.root) == []
+    for file in (checkout.root / "catalyst-center").rglob("*.yaml"):
+        file.write_text(file.read_text().replace("hq-voice", "hq-phones"))
+    (found,) = find_stale_in_checkout(checkout.root)
+    assert (found.directory, found.error) == ("clusters/controllers/configs", "")
+    assert checkout.run(*shlex.split(found.command)[1:]).code == 0
+    assert find_stale_in_checkout(checkout.root) == []
 
 
 @pytest.fixture
