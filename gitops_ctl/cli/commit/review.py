@@ -107,4 +107,4 @@ def print_review(draft: Draft, changed: ChangedSpecs, diffs: Sequence[DeviceDiff
 def print_left_out(draft: Draft) -> None:
     """Name the untracked files that are not committed."""
     if draft.left_out:
-        echo(f"Not included, because they are untracked and no data (`git add` them): {format_list(draft.left_out)}")
+        echo(f"Untracked files that are not included (`git add` includes one): {format_list(draft.left_out)}")
