@@ -23,6 +23,7 @@ from gitops_ctl.core.system.gc_pause import pause_gc
 from gitops_ctl.documents.check.cache import CheckCache
 from gitops_ctl.documents.check.repository import AcceptedVersion, CheckRequest, RenderReport, check_repository
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
+from gitops_ctl.documents.files.nac_data import is_data_file
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.scheduling.options import SchedulingOptions
 
@@ -173,6 +174,8 @@ def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool
     shown: Sequence[Diagnostic] = [problem for problem in report.problems if target.shows(problem.file)]
     if report.render_problems:
         shown = sort_diagnostics([*shown, *report.render_problems])
+    if not report.data_files:
+        report = replace(report, data_files=_list_upper_case_data(target))
     if report.data_files or report.config_files:
         from gitops_ctl.cli.check_nac import check_raw_data  # noqa: PLC0415
 
@@ -184,6 +187,20 @@ def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool
         documents=report.documents,
         hidden=tuple(prefix + path for path in report.hidden),
         server_only=report.server_only,
+    )
+
+
+def _list_upper_case_data(target: CheckScope) -> tuple[str, ...]:
+    """Return files such as `data/vlans.YAML`, which the resolver reads although they are not documents."""
+    files = (file for directory in target.directories for file in (target.root / directory).glob("data/**/*.[yY]*"))
+    return tuple(
+        name
+        for file in sorted(files)
+        if not is_document_name(name := file.relative_to(target.root).as_posix())
+        and file.suffix.lower() in (".yaml", ".yml")
+        and name not in target.excluded
+        and file.is_file()
+        and is_data_file(name.lower(), file.read_bytes())
     )
 
 

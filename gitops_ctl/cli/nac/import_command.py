@@ -20,6 +20,7 @@ from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.unreadable_text import decode_xml
 from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable, name_secret_keys
+from gitops_ctl.iosxe.mapping.coverage import ImportCoverage, measure_coverage
 from gitops_ctl.iosxe.mapping.data import describe_pointer
 from gitops_ctl.iosxe.mapping.facts import load_facts
 from gitops_ctl.iosxe.mapping.importer import ImportResult
@@ -81,6 +82,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
     profile = Profile(release or find_release(native), source["platform"] or platform)
     imported = import_resolvable(parse_native(native, None, profile), profile, env_secrets=source["env_secrets"])
     text, keys = format_raw_data(device, imported, profile), name_secret_keys(device, imported)
+    coverage = measure_coverage(native, imported.unmapped, profile)
     if file is not None:
         _write_file(file, text)
     if output is not None:
@@ -93,6 +95,7 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
             "release": profile.release,
             "platform": profile.platform,
             "unmapped": list(imported.unmapped),
+            "coverage": {"leaves": coverage.leaves, "imported": coverage.imported, "leftOut": list(coverage.lines)},
         }
         write_result(CommandResult("NacImport", data, Table((), ())), form=OutputFormat.JSON)
         return
@@ -100,8 +103,8 @@ def command(device: str, file: Path | None, force: bool, release: str, output: s
         sys.stdout.write(text)
     echo(
         *([f"Note: {profile.release_note}."] if profile.release_note else []),
-        *_describe(imported, keys),
-        f"Imported {len(imported.configuration)} keys of {device}{f' into {file}' if file else ''}.",
+        *_describe(imported, coverage, keys),
+        f"Imported {coverage} of {device}{f' into {file}' if file else ''}.",
         err=True,
     )
 
@@ -180,11 +183,11 @@ def _write_file(file: Path, text: str) -> None:
         raise BlockedError(message, code=ErrorCode.LOCAL_SYSTEM, subject=str(file), hint="name another file") from None
 
 
-def _describe(imported: ImportResult, keys: dict[str, str]) -> list[str]:
+def _describe(imported: ImportResult, coverage: ImportCoverage, keys: dict[str, str]) -> list[str]:
     lines = []
-    if imported.unmapped:
+    if coverage.lines:
         lines.append("Not imported, and left alone on the device:")
-        lines += [f"  {path}" for path in imported.unmapped]
+        lines += [f"  {line}" for line in coverage.lines]
     if imported.kept_pointers:
         names = ", ".join(dict.fromkeys(map(describe_pointer, imported.kept_pointers)))
         lines.append(f"Secrets stay as the device has them until you replace {KEPT_SECRET} with !env KEY: {names}")

@@ -7,6 +7,7 @@ from typing import Final
 
 from lxml import etree
 
+from gitops_ctl.iosxe.mapping.deprecated_leaves import REPLACED_LEAVES
 from gitops_ctl.iosxe.mapping.device_forms import read_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
 from gitops_ctl.iosxe.mapping.left_out_lines import format_left_out, get_name
@@ -23,17 +24,16 @@ _SECOND_NODES: Final = tuple(
         ("(timestamps/(?:debug|log)|cfm/alarm)/(.*)", r"\2-config/\3"),
         ("(authorization/commands)/(group|local|none|if-authenticated)", r"\2/a#/\3"),
         ("(trustpoint/enrollment)/([^/]*)", r"\2/enrollment-method/\3"),
+        ("enrollment/enrollment-method/terminal", "enrollment/terminal"),
         ("domain/name-container/name-no-vrf", "domain/name"),
         ("forward-protocol/protocol", "forward-protocol-v2/nd"),
         ("(name-server/no-vrf|name-server/vrf/server-ip-list|host-list/ip-list)", r"\2-ordered"),
-        ("ssh/version", "ssh/ssh-version"),
         ("multicast/route-limit", "multicast/route-limit-container/routelimit"),
         ("(dns/classify-by-domain)", r"\2-with-default"),
         ("logging/hostip", "logging/host/ipv4-host-list/ipv4-host"),
         ("logging/console-conf/console", "logging/console-config/console"),
         ("logging/buffered/(.*)", r"logging/buffered-config/common-config/buffered/\2"),
         ("std-ace/ipv4-prefix", "std-ace/ipv4-address-prefix"),
-        ("(server-list/i?burst)", r"\2-opt"),
         ("passive-interface-config/default", "passive-interface/default"),
         ("subscriber-config/template-config/templating", "subscriber/templating"),
         ("tacacs-server/host/name", "tacacs/server/name"),
@@ -91,7 +91,9 @@ def _list_leaves(
     for child in element.iterchildren("*"):
         name = schema.names_by_tag.get(child.tag)
         node = None if name is None else schema.children[name]
-        if node is None or (below := f"{path}/{_format_step(child, node)}") in unmapped:
+        if node is None and REPLACED_LEAVES.get(get_name(child)) in schema.children:
+            yield child, f"{path}/{get_name(child)}" not in unmapped
+        elif node is None or (below := f"{path}/{_format_step(child, node)}") in unmapped:
             yield from ((leaf, False) for leaf in child.iter("*") if not len(leaf))
         elif len(child):
             yield from _list_leaves(child, node, below, unmapped)

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.iosxe.mapping.deprecated_leaves import add_deprecated_settings, is_declared
 from gitops_ctl.iosxe.mapping.engine import validate_and_render
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.reverse import TableReader
@@ -38,6 +39,7 @@ def import_configuration(
         if (value := reader.read(table.variants, table.shape, (), (observed,))) is not None:
             configuration[key] = value
     group_priorities(configuration)
+    add_deprecated_settings(configuration, observed)
     while True:
         # Warnings count too: a value that has no effect would only seem to be managed.
         desired, diagnostics = validate_and_render(configuration, Profile(release, platform))
@@ -98,4 +100,5 @@ def _list_unmapped(observed: ConfigNode, desired: ConfigNode | None, path: str) 
         else:
             yield f"{path}/{child.format_step()}"
     for tag in observed.unmapped or ():
-        yield f"{path}/{tag.rpartition('}')[2]}"
+        if not is_declared(name := tag.rpartition("}")[2], desired):
+            yield f"{path}/{name}"

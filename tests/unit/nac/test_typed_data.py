@@ -254,6 +254,14 @@ def test_check_reads_the_encodings_that_the_resolver_reads(encoding: str, tmp_pa
     assert [(item["line"], item["pointer"]) for item in json.loads(result.stdout)["problems"]] == [(7, "/vlann")]
 
 
+def test_check_finds_a_project_whose_only_file_has_an_upper_case_extension(tmp_path: Path) -> None:
+    (tmp_path / "data").mkdir()
+    (tmp_path / "data/a.YAML").write_text(build_data("vlann: {}"))
+    result = CliRunner().invoke(check, ["-C", str(tmp_path), "--no-cache", "-o", "json"])
+    found = [(item["file"], item["severity"]) for item in json.loads(result.stdout)["problems"]]
+    assert found == [("data/a.YAML", "warning"), ("data/a.YAML", "error")]
+
+
 def test_controller_data_keeps_text_where_it_can_tell_and_numbers_elsewhere() -> None:
     site = "{name: 010, floor: 0815, version: 20.10, latitude: 37.380, height: 3.0, vlan_id: 010, wide: True}"
     document = resolve_document(build_files({DATA: f"sdwan:\n  sites:\n    - {site}\n"}), "", "sdwan")

@@ -143,7 +143,7 @@ def test_text_of_a_device_is_never_evaluated_as_a_template(checkout):
     content = f"<interface>{loopback}</interface><ip><access-list>{acl}</access-list></ip>"
     checkout.write({"saved.xml": f'<native xmlns="{NATIVE}">{content}</native>'})
     done = checkout.run("nac", "import", "--device", "core", "--from-xml", "saved.xml", "--write", "imported/a.yaml")
-    assert "/description" in done.err
+    assert "description ${1 + 1}" in done.err
     (device,) = load_project(checkout.root / "imported").devices
     assert device.configuration == {
         "access_lists": {"extended": [{"name": "a"}]},

@@ -60,6 +60,18 @@ def test_a_second_node_counts_only_if_its_own_entry_has_that_value_in_the_data()
     )
 
 
+def test_a_default_that_only_a_deprecated_leaf_shows_is_imported_if_that_changes_nothing() -> None:
+    server = "<server-list><ip-address>192.0.2.1</ip-address><burst>false</burst><iburst>true</iburst></server-list>"
+    body = f'<ip><ssh><version>2</version></ssh></ip><ntp><server xmlns="{NAMESPACE_PREFIX}ntp">{server}</server></ntp>'
+    native = etree.fromstring(f'<native xmlns="{NAMESPACE_PREFIX}native">{body}</native>')
+    ntp = {"servers": [{"ip": "192.0.2.1", "burst": False}]}
+    imported = import_resolvable(parse_native(native, None, PROFILE), PROFILE)
+    assert imported.configuration == {"ntp": ntp, "system": {"ssh": {"version": "2"}}}
+    assert measure(body).lines == ("ntp server 192.0.2.1 iburst",)
+    old = Profile("17.9", "C9000")  # where the new leaf has no default
+    assert import_resolvable(parse_native(native, None, old), old).configuration == {"ntp": ntp}
+
+
 @pytest.mark.parametrize(
     "body",
     [
