@@ -108,6 +108,7 @@ def _build_request(options: dict[str, Any]) -> OnboardRequest:
         raise click.UsageError("a password on stdin needs --yes, since nothing can be asked")
     return OnboardRequest(
         lists=_read_lists(options),
+        list_files=options["files"],
         port=options["port"],
         access=AccessOptions(**{field.name: options[field.name] for field in fields(AccessOptions)}),
         key=options["key"],

@@ -3,6 +3,7 @@
 import posixpath
 from collections.abc import Collection, Sequence
 from dataclasses import asdict
+from pathlib import Path
 
 from gitops_ctl.api.names import CISCO_API_VERSION
 from gitops_ctl.cli.nac.options import find_model_type, report_problems, resolve_files
@@ -17,6 +18,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT
+from gitops_ctl.documents.files.selection import IGNORE_FILE
 from gitops_ctl.fleet.names import MANAGED
 from gitops_ctl.iosxe.validation.project import validate_project
 from gitops_ctl.nac.device import build_object_name
@@ -61,6 +63,20 @@ def write_device_files(
     plan = write_resolved_files(project, repository.draft / root, repository.draft / layout.configs, options)
     report_problems(plan.problems, repository.checkout)
     _require_no_write(repository, plan, added={device.listed.object_name for device in added})
+
+
+def ignore_inventories(repository: DraftRepository, files: Sequence[Path]) -> None:
+    """Keep `check` from taking an Ansible inventory in the checkout, and its variables, for Kubernetes objects."""
+    ignore_file = repository.draft / IGNORE_FILE
+    before = ignore_file.read_text(encoding="utf-8").splitlines() if ignore_file.is_file() else []
+    lines = dict.fromkeys(before)
+    for file in (file.resolve() for file in files):
+        for path in (file, file.with_name("group_vars"), file.with_name("host_vars")):
+            is_read = path.is_dir() or path.suffix.lower() in (".yaml", ".yml", ".json")
+            if is_read and repository.checkout in path.parents:
+                lines[f"/{path.relative_to(repository.checkout).as_posix()}"] = None
+    if added := [line for line in lines if line not in before]:
+        repository.write(IGNORE_FILE, "".join(f"{line}\n" for line in (*before, *added)))
 
 
 def _write_data(repository: DraftRepository, devices: Sequence[ImportedDevice], root: str) -> None:

@@ -21,7 +21,7 @@ from gitops_ctl.cli.onboard import installation
 from gitops_ctl.cli.onboard.access import get_parallel_sessions, prepare_access
 from gitops_ctl.cli.onboard.comparison import wait_for_comparisons
 from gitops_ctl.cli.onboard.credential_secrets import decode_secret, plan_login_secrets, plan_value_secrets
-from gitops_ctl.cli.onboard.device_files import list_data_devices, write_device_files
+from gitops_ctl.cli.onboard.device_files import ignore_inventories, list_data_devices, write_device_files
 from gitops_ctl.cli.onboard.identity import list_declared_devices, match_devices, require_distinct_chassis
 from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE, choose_layout
 from gitops_ctl.cli.onboard.model import AccessOptions, OnboardedDevice
@@ -46,6 +46,7 @@ class OnboardRequest:
     """The options of `onboard`. `git_access` has those of `bootstrap` for the credentials of `url`."""
 
     lists: tuple[DeviceList, ...]
+    list_files: tuple[Path, ...]
     port: int
     access: AccessOptions
     key: Path | None
@@ -159,6 +160,7 @@ class Onboarding:
     def draft_files(self, devices: Sequence[OnboardedDevice]) -> dict[str, bytes]:
         """Return the files to commit, apart from a new trust policy."""
         write_device_files(self._repository, self.layout, devices, sync=build_sync(self._tenant))
+        ignore_inventories(self._repository, self._request.list_files)
         return self._repository.list_changes()
 
     def _plan_secrets(self, devices: Sequence[OnboardedDevice]) -> list[JsonObject]:
@@ -197,7 +199,7 @@ class Onboarding:
             yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
 
     def _needs_installing(self) -> bool:
-        return self._system.local is None and not self._live.has_device_workers
+        return self._system.local is None and bool(self._request.image) and not self._live.has_manager_deployment
 
     def commit(self, files: Mapping[str, bytes], devices: Sequence[OnboardedDevice]) -> str:
         """Make the signed commits, and return the last one."""

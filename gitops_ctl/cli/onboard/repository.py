@@ -20,7 +20,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.files.nac_data import is_data_file
-from gitops_ctl.documents.files.selection import select_files
+from gitops_ctl.documents.files.selection import IGNORE_FILE, select_files
 from gitops_ctl.documents.files.worktree import find_repository_root, read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.git.git_cli import list_git_ignored, read_local_git_section, run_git
@@ -145,7 +145,11 @@ def _list_names(directory: Path, *arguments: str) -> set[str]:
 def _adopt_working_tree(checkout: Path, draft: Path) -> Iterator[str]:
     """Copy the data, the device documents and the trust policy where they differ from the draft."""
     contents = read_contents(checkout)
-    names = {POLICY_PATH, *(item.file for item in (*contents.devices.values(), *contents.configs, *contents.syncs))}
+    names = {
+        POLICY_PATH,
+        IGNORE_FILE,
+        *(item.file for item in (*contents.devices.values(), *contents.configs, *contents.syncs)),
+    }
     if contents.root is not None:
         names.update(resolve_files(DirectoryFiles(checkout), contents.root).input_files)
     for name in names:

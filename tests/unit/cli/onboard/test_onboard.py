@@ -122,6 +122,13 @@ def test_existing_data_is_kept_and_lists_the_devices(checkout, switches):
     assert checkout.check() == []
 
 
+def test_an_inventory_beside_the_data_is_not_taken_for_a_manifest(checkout, switches):
+    port = switches.add("sw1").rpartition(":")[2]
+    checkout.write({"hosts.yml": "all:\n  hosts:\n    sw1: {ansible_host: 127.0.0.1}\n"})
+    assert onboard(checkout, "--inventory", "hosts.yml", "--port", port)["sw1"]["error"] is None
+    assert checkout.check() == []
+
+
 def test_a_repository_of_init_gets_its_rules_in_an_earlier_commit(checkout, switches):
     assert checkout.run("init").code == 0
     onboard(checkout, switches.add("sw1"))
