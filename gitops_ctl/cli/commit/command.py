@@ -55,6 +55,13 @@ class _Request:
 @click.argument("devices", nargs=-1, metavar="[DEVICE]...")
 @click.option("-m", "--message", default="", help="Commit message. Default: one that names the devices.")
 @click.option("--enforce", is_flag=True, help="From now on, write to each DEVICE. Default: all that are not paused.")
+@click.option(
+    "--allow-unconfirmed",
+    "unconfirmed",
+    metavar="DEVICE",
+    multiple=True,
+    help="From now on, write to DEVICE even though it cannot roll back. Repeatable.",
+)
 @click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 @click.option("--push", is_flag=True, help="Push the branch afterwards, if the cluster needs that.")
 @click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
@@ -62,7 +69,9 @@ class _Request:
     "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
 )
 @cluster_options
-def commit(devices: tuple[str, ...], enforce: bool, directory: Path, **options: Any) -> None:
+def commit(
+    devices: tuple[str, ...], enforce: bool, unconfirmed: tuple[str, ...], directory: Path, **options: Any
+) -> None:
     """Resolve and check the edited data, show what changes on each device, and sign a commit.
 
     The commit has every edit of a tracked file, new data files, and the resolved files. Before you are asked, it is
@@ -79,9 +88,18 @@ def commit(devices: tuple[str, ...], enforce: bool, directory: Path, **options: 
         resolved = find_resolved_files(tree)
         updates = _resolve(checkout, tree, resolved, enforced=devices if enforce else None)
         paths = [path for update in updates for path in resolved.devices[update.target]]
-        with build_draft(checkout, parent, updates, resolved=paths) as draft:
+        rewritten = _plan_opt_ins(tree, unconfirmed)
+        with build_draft(checkout, parent, updates, resolved=paths, rewritten=rewritten) as draft:
             require_no_lost_edits(tree.files, updates, draft)
             _commit_draft(checkout, draft, updates, _Request(target=target, **options))
+
+
+def _plan_opt_ins(tree: RepositoryTree, devices: Sequence[str]) -> dict[str, bytes]:
+    if not devices:
+        return {}
+    from gitops_ctl.cli.commit.opt_in import plan_opt_ins  # noqa: PLC0415 - few commits need the YAML editor
+
+    return plan_opt_ins(tree, devices)
 
 
 def _resolve(

@@ -23,6 +23,7 @@ class Draft:
     Attributes:
         edited: the files in which the working tree or the index differs from the parent, and that are included.
         left_out: the untracked files that are not included.
+        rewritten: the new content of the files, other than resolved ones, that the command itself edits.
         index: a temporary index that holds `tree`.
     """
 
@@ -31,6 +32,7 @@ class Draft:
     commit: str
     edited: frozenset[str]
     left_out: tuple[str, ...]
+    rewritten: Mapping[str, bytes]
     index: "DraftIndex"
 
 
@@ -62,7 +64,12 @@ def require_plain_head(checkout: Checkout) -> str:
 
 @contextmanager
 def build_draft(
-    checkout: Checkout, parent: str, updates: Sequence[DirectoryUpdate], *, resolved: Collection[str]
+    checkout: Checkout,
+    parent: str,
+    updates: Sequence[DirectoryUpdate],
+    *,
+    resolved: Collection[str],
+    rewritten: Mapping[str, bytes],
 ) -> Iterator[Draft]:
     """Yield a draft of what `git commit -a` takes, with the new data files and the planned resolved files.
 
@@ -70,6 +77,7 @@ def build_draft(
 
     Args:
         resolved: the resolved files that exist now.
+        rewritten: see `Draft`.
     """
     with tempfile.TemporaryDirectory(prefix="gitops-ctl-commit-") as directory:
         index = DraftIndex(checkout.path, Path(directory, "index"))
@@ -78,7 +86,7 @@ def build_draft(
         if conflicts := index.run("ls-files", "-z", "--unmerged"):
             hint = "resolve the conflict and `git add` the file"
             raise Refused("a file has a conflict", code=ErrorCode.USAGE, subject=conflicts[0].split("\t")[1], hint=hint)
-        needed = {path for update in updates for path in update.project.input_files}.union(resolved)
+        needed = {path for update in updates for path in update.project.input_files}.union(resolved, rewritten)
         untracked = set(index.run("ls-files", "-z", "--others", "--exclude-standard"))
         index.run("add", "--update")
         index.run("update-index", "--add", "-z", "--stdin", lines=sorted(untracked & needed))
@@ -86,9 +94,10 @@ def build_draft(
         edited = frozenset(index.run("diff-index", "--cached", "--name-only", "--no-renames", "-z", parent))
         for update in updates:
             _stage(checkout, index, update.plan.created | update.plan.changed, update.plan.removed)
+        _stage(checkout, index, rewritten, ())
         (tree,) = index.run("write-tree")
         (commit,) = index.run("commit-tree", "--no-gpg-sign", "-p", parent, "-m", "draft", tree)
-        yield Draft(parent, tree, commit, edited, tuple(sorted(untracked - needed)), index)
+        yield Draft(parent, tree, commit, edited, tuple(sorted(untracked - needed)), rewritten, index)
 
 
 def _require_tracked(missing: Collection[str]) -> None:

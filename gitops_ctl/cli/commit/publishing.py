@@ -24,6 +24,8 @@ def sign_draft(trust: TrustCheck, draft: Draft, updates: Sequence[DirectoryUpdat
     run_git("update-ref", "-m", f"commit: {subject}", "HEAD", commit, draft.parent, directory=path, hint=hint)
     for update in updates:
         write_plan(update.plan, path, path / update.target.directory)
+    for name, data in draft.rewritten.items():
+        (path / name).write_bytes(data)
     run_git("reset", "--quiet", directory=path, hint="the commit is made; run `git reset` to update the index")
     return commit
 

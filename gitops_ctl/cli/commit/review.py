@@ -1,10 +1,12 @@
 """Show what a draft changes on each device, and what its write will wait for."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from typing import Final
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import IOSXEConfig
+from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
 from gitops_ctl.cli.commit.cluster import ClusterView
 from gitops_ctl.cli.commit.draft import Draft
 from gitops_ctl.cli.nac.commit_specs import ChangedSpecs, load_devices
@@ -20,6 +22,12 @@ from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
 from gitops_ctl.iosxe.explain.enforcing import add_comparison
 from gitops_ctl.iosxe.explain.forecast import PlannedWrite, forecast_obstacles
 from gitops_ctl.iosxe.explain.observation import read_observation
+from gitops_ctl.iosxe.plan.notes import SAVE_NOTE
+
+_OPT_IN_NOTE: Final = (
+    "allowUnconfirmedWrites: from now on the device is written to without a rollback; a change that cuts it off "
+    "has to be undone at its console"
+)
 
 
 def list_enforced(changed: ChangedSpecs, namespace: str) -> dict[NamespacedName, DeviceSpec]:
@@ -47,8 +55,21 @@ def build_diffs(store: ObjectStore, changed: ChangedSpecs, view: ClusterView, na
         notes = [obstacle.message for obstacle in forecast_obstacles(write)]
         if not view.error and not device:
             notes.append("nothing will be written (DeviceNotFound): add the device with `gitops-ctl onboard`")
-        diffs.append(replace(shown, notes=(*shown.notes, *notes)))
+        diffs.append(replace(shown, notes=tuple(_complete_notes(write, (*shown.notes, *notes)))))
     return diffs
+
+
+def _complete_notes(write: PlannedWrite, notes: Sequence[str]) -> Iterator[str]:
+    """Add the save and the option for a missing opt-in. The last status does not know of an opt-in in this commit."""
+    for note in notes:
+        if REASON_OPT_IN_MISSING not in note:
+            yield note
+        elif not get_bool(write.device, "spec", "allowUnconfirmedWrites"):
+            yield f"{note}; the option `--allow-unconfirmed {write.new.device}` sets that"
+    old_cli = write.old.cli if write.old else {}
+    is_written = write.diff.changes or any(old_cli.get(name) != text for name, text in write.new.cli.items())
+    if is_written and write.new.settings.get("writeStartup") != "false" and SAVE_NOTE not in notes:
+        yield SAVE_NOTE
 
 
 def _load_changed_devices(
@@ -76,11 +97,12 @@ def add_released_writes(
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
     for key in dict.fromkeys((*opt_ins, *(key for key in consents if key in by_key))):
         diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
-        notes = ["allowUnconfirmedWrites: the device is written to without a rollback"] if key in opt_ins else []
+        notes = [_OPT_IN_NOTE] if key in opt_ins else []
         is_enforced = get_str(live, "spec", "driftPolicy") == "revert"
         waiting = read_observation(parse(IOSXEConfig, live)) if is_enforced else None
         if waiting and waiting.changes:
             notes.append("the write that is waiting on this device is listed here")
+            notes += [SAVE_NOTE] if SAVE_NOTE in waiting.notes and SAVE_NOTE not in diff.notes else []
             diff = replace(diff, pending=waiting)
         elif not live or (waiting and not waiting.is_empty):
             notes.append("a write may be waiting for this; see `gitops-ctl nac diff --observed`")

@@ -2,6 +2,7 @@
 
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any, Final
@@ -93,6 +94,8 @@ async def _follow(target: ClusterTarget, request: FollowRequest, *, err: bool) -
 
 def _print_step(step: Step, *, err: bool) -> None:
     name = step.name if step.is_device else f"{step.kind} {step.name}"
+    if step.stage is Stage.WRITING:
+        step = replace(step, reason="", message="")
     reason = f" ({step.reason})" if step.reason not in ("", step.stage_name) else ""
     echo(f"{name}: {step.stage_name}{reason}{step.message and f': {step.message}'}", err=err)
     if step.next_step:

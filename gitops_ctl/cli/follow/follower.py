@@ -40,6 +40,7 @@ if TYPE_CHECKING:
 _POLL_S: Final = 0.5
 _SETTLE_S: Final = 5.0
 """A device that waits for a person may only be waiting for the manager to see what this commit brought."""
+_QUIET_WAIT_S: Final = 15.0
 _MAX_SINGLE_READS: Final = 20
 _MANAGER: Final = "gitops-ctl-cli"
 
@@ -73,7 +74,7 @@ class _Scope:
 
 
 class CommitFollower:
-    """Follows one commit. `report` is called with each step that differs from the object's last one."""
+    """Follows one commit. `report` is called for each new stage of an object, and for a wait that lasts."""
 
     def __init__(self, client: "KubeClient", request: FollowRequest, report: Callable[[Step], None]) -> None:
         self._client, self._request, self._report = client, request, report
@@ -84,6 +85,7 @@ class CommitFollower:
         self._token = f"{to_rfc3339(client.clock.wall())}.{int(client.clock.boot_s() * 1000)}"
         self._deadline_s = client.clock.boot_s() + request.timeout_s
         self._shown: dict[tuple[str, str, str], tuple[Stage, str]] = {}
+        self._seen: dict[tuple[str, str, str], tuple[tuple[Stage, str], float]] = {}
         self._fetched: set[str] = set()
         self._tokens: dict[str, str] = {}
 
@@ -127,20 +129,26 @@ class CommitFollower:
                 changed_s = clock.boot_s()
             is_settled = not may_clear(steps) or clock.boot_s() - changed_s >= _SETTLE_S
             if (is_finished(steps) and is_settled) or clock.boot_s() >= self._deadline_s:
+                self._show(steps, is_last=True)
                 return steps
             await clock.sleep(_POLL_S * max(1, len(steps) / 100))
             with suppress(TransientError):  # the devices go on without us, so one failed read is no result
                 steps = await read()
 
-    def _show(self, steps: Sequence[Step]) -> bool:
-        is_new = False
+    def _show(self, steps: Sequence[Step], *, is_last: bool = False) -> bool:
+        """Report new stages, and waits that last. Return True if any object has moved."""
+        now_s, has_moved = self._client.clock.boot_s(), False
         for step in steps:
             # A write passes through many reasons in a few seconds.
-            state = (step.stage, "" if step.stage is Stage.WRITING else step.reason)
-            if self._shown.get(key := (step.kind, step.namespace, step.name)) != state:
-                self._shown[key], is_new = state, True
+            key, state = (step.kind, step.namespace, step.name), (step.stage, step.reason)
+            state = (step.stage, "") if step.stage is Stage.WRITING else state
+            if key not in self._seen or self._seen[key][0] != state:
+                self._seen[key], has_moved = (state, now_s), True
+            is_due = step.stage is not Stage.WAITING or is_last or now_s - self._seen[key][1] >= _QUIET_WAIT_S
+            if is_due and self._shown.get(key) != state:
+                self._shown[key] = state
                 self._report(step)
-        return is_new
+        return has_moved
 
     async def _request_reconcile(self, kind: CliKind, key: NamespacedName) -> None:
         """Skip the wait for the next poll. No IOSXEConfig is asked, because that would repeat a failed write."""

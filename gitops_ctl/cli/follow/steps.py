@@ -5,6 +5,7 @@ from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING
 from gitops_ctl.api.patterns import normalize_directory
 from gitops_ctl.cli.checkout_sources import describe_ref
 from gitops_ctl.cli.kinds import get_ready_condition
@@ -157,6 +158,10 @@ def describe_device(progress: DeviceProgress, *, commit: str) -> Step:
     }
     has_command = "gitops-ctl " in progress.message and progress.stage is not Stage.COMPARED
     next_step = "" if has_command else next_steps.get(progress.stage, "")
+    if progress.reason == REASON_OPT_IN_MISSING:
+        next_step = f"to write without a rollback, run `gitops-ctl commit --allow-unconfirmed {progress.device}`"
+    elif (progress.stage, progress.reason) == (Stage.COMPARED, "InSync"):
+        next_step = ""
     names = ("IOSXEConfig", progress.namespace, progress.name)
     return Step(*names, progress.stage, progress.reason, progress.message, next_step)
 

@@ -72,7 +72,9 @@ def forecast_obstacles(write: PlannedWrite) -> Iterator[Obstacle]:
 
 def _risks_access(write: PlannedWrite, changes: tuple[Change, ...], blocks: list[str]) -> bool:
     tree = _render(write.old or write.new)
-    management = find_management_path(tree and build_native(tree), get_str(write.device, "spec", "address"))
+    management = find_management_path(
+        None if tree is None else build_native(tree), get_str(write.device, "spec", "address")
+    )
     return any(is_management_change(change.path, management) for change in changes) or any(
         is_management_cli(text, management) for text in blocks
     )

@@ -4,6 +4,7 @@ from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 
+SAVE_NOTE: Final = "the running configuration is then saved to startup, with any unsaved changes of others"
 _CONSENT_RISKS: Final = {
     "MassRemoval": "removes much of the configuration",
     "ManagementChange": "changes management access",
@@ -19,7 +20,7 @@ def list_plan_notes(status: IOSXEConfigStatus) -> list[str]:
         notes.append(f"{drift.total - len(drift.entries)} more changes are not listed; {drift.total} in all")
     notes += [f"CLI template {block.name} is sent" for block in status.cli if block.state in ("Pending", "Failed")]
     if plan.saves_startup:
-        notes.append("the running configuration is then saved to startup, with any unsaved changes of others")
+        notes.append(SAVE_NOTE)
     notes += [
         f"the write {_CONSENT_RISKS[consent]}, so it needs a signed consent"
         for consent in plan.consents_needed

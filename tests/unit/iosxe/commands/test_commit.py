@@ -13,13 +13,15 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.iosxe.explain.device_diff import compare_specs
 from gitops_ctl.iosxe.explain.device_spec import read_device_spec
 from gitops_ctl.iosxe.explain.forecast import PlannedWrite, forecast_obstacles
+from gitops_ctl.iosxe.plan.notes import SAVE_NOTE
 from tests.support.iosxe.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
 
 RULES = [
     *DEFAULT_RULES,
-    {"paths": ["nac/**", "site/**"], "verbs": ["edit", "delete"], "roles": ["author"]},
+    {"paths": ["nac/**", "site/**", "devices/**"], "verbs": ["edit", "delete"], "roles": ["author"]},
     {"paths": ["site/**"], "verbs": ["enforce"], "roles": ["enforcer"]},
+    {"paths": ["devices/**"], "verbs": ["unconfirmed"], "roles": ["enforcer"]},
 ]
 ROLES = {"author": ["ann", "bob"], "enforcer": ["ann"], "approver": ["bob"], "admin": ["adm"]}
 
@@ -155,7 +157,7 @@ def test_the_cluster_tells_of_a_missing_opt_in_and_that_no_push_is_needed(repo, 
     )
     monkeypatch.setattr(command, "read_cluster", lambda *_arguments: view)
     shown = repo.refuse("--enforce", "--push").out
-    assert ("UnconfirmedWritesNotAllowed" in shown, "DeviceNotFound" in shown) == (True, True)
+    assert ("--allow-unconfirmed sw1" in shown, "DeviceNotFound" in shown) == (True, True)
     with command.open_checkout(repo.checkout.root) as checkout:
         assert publishing.find_push_arguments(checkout, view.sources) == ()
 
@@ -178,6 +180,24 @@ def test_an_opt_in_shows_the_write_that_waited_for_it(repo, monkeypatch):
     monkeypatch.setattr(command, "read_cluster", lambda *_: ClusterView(configs={NamespacedName("net", "sw1"): live}))
     monkeypatch.setattr(command, "check_draft", lambda *_: None)
     assert "+ system.hostname: one" in repo.refuse().out
+
+
+@pytest.mark.slow
+def test_enforcing_with_an_opt_in_is_one_commit_and_so_is_its_undo(repo):
+    repo.git("restore", GROUP)
+    device = "apiVersion: cisco.vk/v1alpha1\nkind: CiscoDevice\nmetadata: {name: sw1, namespace: net}\nspec:\n"
+    repo.checkout.write({"devices/sw1.yaml": f"{device}  driver: XE  # stays\n  address: 192.0.2.1\n"})
+    repo.checkout.commit()
+    repo.checkout.edit(GROUP, "[20]", "[20, 30]")
+    options = ("--enforce", "--allow-unconfirmed", "SW1")
+    assert "sw2" in repo.refuse("--yes", "--allow-unconfirmed", "sw2").err
+    repo.refuse(*options)
+    assert SAVE_NOTE in repo.commit(*options).out
+    repo.git("revert", "--no-commit", "HEAD")
+    assert "- vlan.vlans[id=30]" in repo.commit(*options).out
+    text = (repo.checkout.root / "devices/sw1.yaml").read_text()
+    assert ("allowUnconfirmedWrites: true" in text, "# stays" in text, len(repo.list_enforced())) == (True, True, 2)
+    assert (repo.git("status", "-s"), (repo.checkout.root / ".git/REVERT_HEAD").exists()) == ("", False)
 
 
 VLANS = {"vlan": {"vlans": [{"id": number} for number in range(10, 20)]}}

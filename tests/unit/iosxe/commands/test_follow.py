@@ -121,23 +121,17 @@ def follow(checkout, *arguments):
     )
 
 
-def test_each_transition_is_printed_once_until_the_commit_has_landed(resolved, cluster):
+def test_each_stage_and_each_long_wait_is_printed_once_until_the_commit_has_landed(resolved, cluster):
     cluster.script = [
         lambda: cluster.accept(cluster.new),
         lambda: cluster.set_device("sw1", "Applied"),
         lambda: cluster.set_device("sw2", reason="CanaryPending"),
-        lambda: None,
+        *[lambda: None] * 40,
         lambda: cluster.set_device("sw2", "Applied"),
     ]
     done = resolved.run("follow")
     stages = [" ".join(line.split()[:3]) for line in done.out.splitlines() if line.startswith("sw")]
-    assert stages == [
-        "sw1: Waiting: the",
-        "sw2: Waiting: the",
-        "sw1: Applied",
-        "sw2: Waiting (CanaryPending)",
-        "sw2: Applied",
-    ]
+    assert stages == ["sw1: Applied", "sw2: Waiting (CanaryPending)", "sw2: Applied"]
     assert (done.code, cluster.requested) == (0, [SOURCE_PATH, SYNC_PATH])
 
 
