@@ -67,6 +67,7 @@ nav:
           - howto/configure-devices.md
           - howto/review-device-changes.md
           - howto/import-a-device.md
+          - howto/lab.md
           - howto/device-access.md
           - howto/device-workers.md
           - howto/conformance.md

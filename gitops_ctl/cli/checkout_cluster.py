@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.core.errors import BlockedError, Refused
 from gitops_ctl.git.git_cli import read_local_git_section, run_git
 
 _SECTION: Final = "gitops-ctl"
@@ -22,9 +22,15 @@ class CheckoutCluster:
     kubeconfig: Path
     context: str
     namespace: str
+    is_rehearsal: bool = False
 
     def require_kubeconfig(self) -> Path:
         """Return the file. If it is gone, no other cluster takes its place."""
+        if self.is_rehearsal and not os.path.isfile(self.kubeconfig):
+            hint = "pull its commits into your own checkout, or start a new one there with `gitops-ctl lab`"
+            raise BlockedError(
+                "the rehearsal of this checkout has ended", code=ErrorCode.CLUSTER_UNREACHABLE, hint=hint
+            )
         if not os.path.isfile(self.kubeconfig):
             raise BlockedError(
                 "the system that `onboard` used for this checkout no longer exists",
@@ -40,11 +46,20 @@ def read_checkout_cluster(directory: Path) -> CheckoutCluster | None:
     values = read_local_git_section(_SECTION, directory=directory)
     if not values.get("kubeconfig"):
         return None
-    return CheckoutCluster(Path(values["kubeconfig"]), values.get("context", ""), values.get("namespace", ""))
+    names = values.get("context", ""), values.get("namespace", "")
+    return CheckoutCluster(Path(values["kubeconfig"]), *names, is_rehearsal="rehearsal" in values)
+
+
+def require_no_rehearsal(directory: Path) -> None:
+    """Refuse, in the checkout of a rehearsal, a command that would itself connect to the declared address of a device."""
+    if (recorded := read_checkout_cluster(directory)) and recorded.is_rehearsal:
+        hint = "run it in your own checkout; `gitops-ctl lab show NAME` reads a simulated switch"
+        raise Refused("this command reads real devices, and this is a rehearsal", code=ErrorCode.USAGE, hint=hint)
 
 
 def record_checkout_cluster(directory: Path, cluster: CheckoutCluster) -> None:
     """Record the cluster in the checkout that contains `directory`."""
     values = {"kubeconfig": str(cluster.kubeconfig), "context": cluster.context, "namespace": cluster.namespace}
+    values |= {"rehearsal": "true"} if cluster.is_rehearsal else {}
     for name, value in values.items():
         run_git("config", "--local", f"{_SECTION}.{name}", value, directory=directory)

@@ -94,11 +94,11 @@ def _choose_namespace(context: click.Context, _option: click.Parameter, value: s
 
 def _find_checkout_cluster() -> CheckoutCluster | None:
     """Return the cluster that `onboard` recorded in the command's checkout, unless KUBECONFIG names one."""
-    if os.environ.get("KUBECONFIG"):
-        return None
     context = click.get_current_context(silent=True)
     directory = context.params.get("directory") if context else None
-    return read_checkout_cluster(directory if isinstance(directory, Path) else Path())
+    recorded = read_checkout_cluster(directory if isinstance(directory, Path) else Path())
+    # A variable that is left over in the shell must not point a rehearsal at the real cluster.
+    return recorded if (recorded and recorded.is_rehearsal) or not os.environ.get("KUBECONFIG") else None
 
 
 def is_cluster_named(target: ClusterTarget) -> bool:

@@ -2,19 +2,27 @@
 
 import secrets
 import shlex
+from pathlib import Path
 
 import click
 
 from gitops_ctl.cli.connection import run_async
 from gitops_ctl.cli.default_group import DefaultGroup
+from gitops_ctl.cli.lab.rehearsal import format_keep_command, plan_rehearsal, require_nothing_to_keep, start_rehearsal
 from gitops_ctl.cli.lab.show import print_configuration
+from gitops_ctl.cli.onboard.repository import open_draft, read_contents
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.device.lab_clients import LAB_ADDRESS, LAB_USERNAME
+from gitops_ctl.documents.files.worktree import find_repository_root
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 from gitops_ctl.local.lab.control import start_switches, stop_lab
 from gitops_ctl.local.lab.example import EXAMPLE_PASSWORD, build_example_switches
-from gitops_ctl.local.lab.state import LAB_KINDS, LabDirectory, LabPlan
+from gitops_ctl.local.lab.state import LAB_KINDS, LabDirectory, LabPlan, LabSwitch
 
 
 class _LabGroup(DefaultGroup):
@@ -28,10 +36,48 @@ def lab() -> None:
 
 @lab.command()
 @click.option("--example", is_flag=True, help="Start the example switches, also inside a repository with devices.")
+@click.option("--discard", is_flag=True, help="Drop the commits and edits of the last rehearsal.")
 @output_option
-def start(example: bool, output: OutputFormat) -> None:
-    """Start five configured example switches, to onboard."""
-    _start_example(output)
+def start(example: bool, discard: bool, output: OutputFormat) -> int:
+    """Start five configured example switches to onboard, or, in a repository with devices, a rehearsal.
+
+    A rehearsal has a clone of the repository, a simulated switch for each device, and a controller of its own. Use
+    `commit` and `follow` in that clone; no real device can be reached from it. Pull the commits that you want to keep.
+    """
+    root, directory = find_repository_root(Path()), LabDirectory("rehearsal")
+    if example or not (root / ".git").exists() or not read_contents(root).devices:
+        _start_example(output)
+        return 0
+    if root == directory.checkout.resolve():
+        hint = "run the command in your own checkout, to start a new one"
+        raise Refused("this is the checkout of a rehearsal", code=ErrorCode.USAGE, subject=str(root), hint=hint)
+    with open_draft(root) as repository:
+        if repository.adopted:
+            raise Refused("no device is committed yet", code=ErrorCode.USAGE, hint="commit the CiscoDevices first")
+        if not discard:
+            require_nothing_to_keep(directory)
+        rehearsal = plan_rehearsal(repository, directory)
+    if run_git("status", "--porcelain", directory=root):
+        echo("note: the rehearsal starts from the last commit, without your uncommitted changes", err=True)
+    devices = run_async(start_rehearsal(rehearsal, directory))
+    _report(directory, {"checkout": str(directory.checkout)}, output)
+    problems = [
+        f"{item.name}: {item.comparison.problem}" for item in devices if item.comparison and item.comparison.problem
+    ]
+    echo(*(f"warning: {problem}" for problem in problems), err=True)
+    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        echo(
+            "",
+            "rehearse in this clone, which reaches only the switches above:",
+            f"  cd {shlex.quote(str(directory.checkout))}",
+            "  gitops-ctl commit --enforce -m MESSAGE  # after an edit of the data",
+            "  gitops-ctl follow",
+            "",
+            "to keep the commits, which then go to the real switches like any other:",
+            f"  {format_keep_command(directory)}",
+            "  gitops-ctl lab stop rehearsal",
+        )
+    return 1 if problems else 0
 
 
 def _start_example(output: OutputFormat) -> None:
@@ -64,6 +110,10 @@ def _start_example(output: OutputFormat) -> None:
         )
 
 
+def _describe_rollback(switch: LabSwitch) -> str:
+    return "yes" if TransactionMode(switch.mode).has_rollback_timer else "no"
+
+
 def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> None:
     plan, ports = directory.read_plan(), directory.read_ports()
     assert plan is not None
@@ -74,21 +124,15 @@ def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> 
             "port": ports[switch.name],
             "release": switch.release,
             "serial": switch.serial,
-            "hasCandidate": switch.has_candidate,
+            "hasCandidate": TransactionMode(switch.mode).has_candidate,
         }
         for switch in plan.switches
     ]
     rows = tuple(
-        (
-            item.name,
-            f"{LAB_ADDRESS}:{ports[item.name]}",
-            item.release,
-            item.serial,
-            "yes" if item.has_candidate else "no",
-        )
+        (item.name, f"{LAB_ADDRESS}:{ports[item.name]}", item.release, item.serial, _describe_rollback(item))
         for item in plan.switches
     )
-    table = Table(("SWITCH", "NETCONF", "RELEASE", "SERIAL", "CANDIDATE DATASTORE"), rows)
+    table = Table(("SWITCH", "NETCONF", "RELEASE", "SERIAL", "ROLLBACK"), rows)
     data: JsonObject = {"lab": directory.kind, "switches": switches, **more}
     write_result(CommandResult("Lab", data, table, tuple(ports)), form=output)
 
@@ -98,10 +142,10 @@ def _report(directory: LabDirectory, more: JsonObject, output: OutputFormat) -> 
 @click.option(
     "-o",
     "--output",
-    type=click.Choice(["data", "xml"]),
+    type=click.Choice(["data", "cli", "xml"]),
     default="data",
     show_default=True,
-    help="Network as Code data, or all of the XML. Secrets are hidden.",
+    help="Network as Code data, a rendering as commands, or all of the XML. Secrets are hidden.",
 )
 def show(name: str, output: str) -> None:
     """Print the running configuration of the simulated switch NAME.

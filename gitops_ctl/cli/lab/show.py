@@ -13,6 +13,8 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.device.credentials import parse_ssh_endpoint
 from gitops_ctl.device.lab_clients import LAB_ADDRESS, LAB_USERNAME
+from gitops_ctl.iosxe.explain.commands import RENDERING_NOTE, format_configuration
+from gitops_ctl.iosxe.explain.device_spec import read_device_spec
 from gitops_ctl.iosxe.explain.raw_data import format_raw_data, import_resolvable
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
@@ -36,8 +38,13 @@ def print_configuration(name: str, *, form: str) -> None:
     echo(f"{switch.name} of the {directory.kind} lab:", err=True)
     if form == "xml":
         sys.stdout.write(etree.tostring(build_native(tree), pretty_print=True, encoding="unicode"))
+        return
+    imported = import_resolvable(tree, profile)
+    if form == "data":
+        sys.stdout.write(format_raw_data(switch.name, imported, profile))
     else:
-        sys.stdout.write(format_raw_data(switch.name, import_resolvable(tree, profile), profile))
+        echo(RENDERING_NOTE, err=True)
+        echo(*format_configuration(read_device_spec({"spec": {"source": {"inline": imported.configuration}}})))
 
 
 def _find_switch(name: str) -> tuple[LabDirectory, LabPlan, LabSwitch]:

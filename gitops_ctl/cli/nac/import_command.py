@@ -12,6 +12,7 @@ from click.core import ParameterSource
 from lxml import etree
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, run_async
 from gitops_ctl.cli.nac.render_command import platform_option, release_option
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, write_result
@@ -133,6 +134,7 @@ def _read_source(device: str, source: dict[str, Any]) -> tuple[etree._Element | 
     if source["address"]:
         endpoint = device_access.build_direct_endpoint(device, device_access.DirectAccess(source["address"], **login))
     else:
+        require_no_rehearsal(Path())
         target = ClusterTarget(source["kubeconfig"], source["context"], source["namespace"])
         endpoint = run_async(device_access.fetch_endpoint(device, target))
     return run_async(device_access.read_native(endpoint))

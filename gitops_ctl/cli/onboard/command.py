@@ -9,6 +9,7 @@ from typing import Any, Final, TypeVar
 import click
 
 from gitops_ctl.api import patterns
+from gitops_ctl.cli.checkout_cluster import require_no_rehearsal
 from gitops_ctl.cli.commands.bootstrap import parse_image
 from gitops_ctl.cli.connection import validate_namespace
 from gitops_ctl.cli.device_lists.arguments import read_arguments
@@ -92,6 +93,7 @@ def onboard(*, directory: Path, output: OutputFormat, **options: Any) -> int:
 
     Exit code: 0 if every listed switch was compared with Git, 1 otherwise.
     """
+    require_no_rehearsal(directory)
     request = _build_request(options)
     with open_draft(directory) as repository:
         onboarding = Onboarding(repository, request)

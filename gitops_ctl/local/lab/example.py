@@ -3,6 +3,7 @@
 from typing import Any, Final
 
 from gitops_ctl.iosxe.mapping.profile import Profile
+from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 from gitops_ctl.local.lab.seed import render_seed
 from gitops_ctl.local.lab.state import LabSwitch
 
@@ -25,8 +26,8 @@ def build_example_switches() -> tuple[LabSwitch, ...]:
         address = f"192.0.2.{10 + number}"
         native = render_seed(_build_configuration(name, number, address), Profile(release, "C9000"))
         management = (str(_MANAGEMENT_VLAN), address)
-        has_candidate = name != _WITHOUT_CANDIDATE
-        switches.append(LabSwitch(name, f"LAB0000000{number + 1}", release, "C9000", has_candidate, native, management))
+        mode = TransactionMode.WRITABLE_RUNNING if name == _WITHOUT_CANDIDATE else TransactionMode.CONFIRMED_COMMIT
+        switches.append(LabSwitch(name, f"LAB0000000{number + 1}", release, "C9000", mode, native, management))
     return tuple(switches)
 
 

@@ -6,16 +6,32 @@ import resource
 import signal
 import sys
 from contextlib import suppress
+from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.device.lab_clients import LAB_USERNAME
+from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 from gitops_ctl.local.certificates import write_private
 from gitops_ctl.local.lab.state import LAB_KINDS, LabDirectory, LabSwitch
 from gitops_ctl.local.simulators.iosxe.management import ManagementPath
 from gitops_ctl.local.simulators.iosxe.server import SwitchServer
-from gitops_ctl.local.simulators.iosxe.switch import CONFIRMED_COMMIT, WRITABLE_RUNNING, SimulatedSwitch
+from gitops_ctl.local.simulators.iosxe.switch import (
+    CANDIDATE_WITHOUT_TIMER,
+    CONFIRMED_COMMIT,
+    SESSION_BOUND_COMMIT,
+    WRITABLE_RUNNING,
+    SimulatedSwitch,
+)
 from gitops_ctl.local.state import hold_lock
+
+_CAPABILITIES: Final = {
+    TransactionMode.CONFIRMED_COMMIT: CONFIRMED_COMMIT,
+    TransactionMode.SESSION_BOUND_COMMIT: SESSION_BOUND_COMMIT,
+    TransactionMode.CANDIDATE_WITHOUT_TIMER: CANDIDATE_WITHOUT_TIMER,
+    TransactionMode.WRITABLE_RUNNING: WRITABLE_RUNNING,
+    TransactionMode.READ_ONLY: (),
+}
 
 
 def build_switch(planned: LabSwitch) -> SimulatedSwitch:
@@ -23,7 +39,7 @@ def build_switch(planned: LabSwitch) -> SimulatedSwitch:
     switch = SimulatedSwitch(
         planned.name,
         serial=planned.serial,
-        capabilities=CONFIRMED_COMMIT if planned.has_candidate else WRITABLE_RUNNING,
+        capabilities=_CAPABILITIES[TransactionMode(planned.mode)],
         management=ManagementPath("Vlan", *planned.management) if planned.management else None,
         release=planned.release,
         platform=planned.platform,

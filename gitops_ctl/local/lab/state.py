@@ -25,6 +25,7 @@ class LabSwitch:
     """A switch to simulate.
 
     Attributes:
+        mode: how it takes a change: a value of `TransactionMode`.
         native: its first configuration, as XML.
         management: the VLAN and the address whose loss locks clients out; empty if that is not simulated.
     """
@@ -33,7 +34,7 @@ class LabSwitch:
     serial: str
     release: str
     platform: str
-    has_candidate: bool
+    mode: str
     native: str = field(repr=False)
     management: tuple[str, ...] = ()
 
