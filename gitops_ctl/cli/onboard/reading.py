@@ -12,11 +12,12 @@ from lxml import etree
 
 from gitops_ctl.cli.nac.import_command import find_release
 from gitops_ctl.cli.onboard.conversion import convert_configuration, ignore_interrupts
+from gitops_ctl.cli.onboard.login_gate import LoginGate
 from gitops_ctl.cli.onboard.model import DeviceFacts, OnboardedDevice
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError, Refused
 from gitops_ctl.core.json_value import get_str
-from gitops_ctl.device.netconf.client import NetconfClient, UnusableResponse
+from gitops_ctl.device.netconf.client import UnusableResponse
 from gitops_ctl.device.netconf.editor import NetconfEditor
 from gitops_ctl.device.operational.queries import read_chassis_serial
 from gitops_ctl.fleet.identity import canonical_identity
@@ -39,7 +40,7 @@ async def read_devices(devices: Sequence[OnboardedDevice], *, parallel: int, pro
     """
     waiting = [device for device in devices if device.endpoint is not None]
     with _open_converter(len(waiting)) as converter:
-        await _read_all(waiting, NetconfClient(max_sessions=parallel), converter, progress)
+        await _read_all(waiting, LoginGate(parallel), converter, progress)
 
 
 @contextmanager
@@ -56,25 +57,23 @@ def _open_converter(devices: int) -> Iterator[Executor]:
 
 
 async def _read_all(
-    waiting: Sequence[OnboardedDevice], client: NetconfClient, converter: Executor, progress: Progress
+    waiting: Sequence[OnboardedDevice], gate: LoginGate, converter: Executor, progress: Progress
 ) -> None:
     total, done = len(waiting), 0
 
     async def read(device: OnboardedDevice) -> None:
         nonlocal done
         try:
-            device.facts = await _read_device(client, converter, device, admitted)
+            device.facts = await _read_device(gate, converter, device)
         except GitopsError as error:
             device.error = error
         done += 1
         progress.update("reading devices", done=done, total=total)
 
-    # Each account is tried on one device at a time until one admits it, because AAA servers lock it after a few failures.
-    admitted: set[str] = set()
     progress.update("reading devices", total=total)
-    for device in waiting:
+    for device in waiting:  # one at a time, until a device has admitted each account
         assert device.endpoint is not None
-        if device.endpoint.login.username not in admitted:
+        if device.endpoint.login.username not in gate.admitted:
             await read(device)
             _require_login_not_rejected(device, device.endpoint.login.username)
     await asyncio.gather(*(read(device) for device in waiting if device.facts is None and device.error is None))
@@ -92,12 +91,9 @@ def _require_login_not_rejected(device: OnboardedDevice, username: str) -> None:
         )
 
 
-async def _read_device(
-    client: NetconfClient, converter: Executor, device: OnboardedDevice, admitted: set[str]
-) -> DeviceFacts:
+async def _read_device(gate: LoginGate, converter: Executor, device: OnboardedDevice) -> DeviceFacts:
     assert device.endpoint is not None
-    async with client.session(device.endpoint) as session:
-        admitted.add(device.endpoint.login.username)
+    async with gate.open_session(device.endpoint) as session:
         native = await NetconfEditor(session).read("running", etree.Element(load_facts().tag))
         serial = await read_chassis_serial(session, get_str(device.declared, "physicalIdentity"))
     if native is None:

@@ -15,7 +15,7 @@ _CANDIDATE: Final = "netconf-yang feature candidate-datastore"
 _AUTHORIZATION: Final = "aaa authorization exec default"
 _FAILURES: Final = {
     ErrorCode.NETCONF_UNAVAILABLE: ("unreachable", "check its address, routes and access lists, and `netconf-yang`"),
-    ErrorCode.DEVICE_CREDENTIAL_REFUSED: ("login rejected", "onboard it in another run, with its own login"),
+    ErrorCode.DEVICE_CREDENTIAL_REFUSED: ("no login", "onboard devices with different logins in separate runs"),
     ErrorCode.SSH_SHA1_REQUIRED: ("needs SHA-1", "enable SHA-2 on it, or onboard it with --allow-ssh-sha1"),
     ErrorCode.HOST_KEYS_INVALID: ("host key unknown", ""),
 }

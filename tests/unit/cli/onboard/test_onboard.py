@@ -151,6 +151,14 @@ def test_a_wrong_password_is_tried_once(checkout, switches, logins, monkeypatch)
     assert (logins, "mistyped" in done.err) == (["mistyped"], False)
 
 
+def test_a_password_that_only_the_first_switch_knows_is_not_tried_everywhere(checkout, switches, logins):
+    with SwitchServer(password="another") as server:
+        others = ListedSwitches(server)
+        found = onboard(checkout, switches.add("first"), *(others.add(f"sw{number}") for number in range(8)))
+    assert [name for name, device in found.items() if device["error"] is None] == ["first"]
+    assert len(logins) <= 4
+
+
 def test_a_changed_host_key_stops_the_run_before_any_password(checkout, switches, logins, tmp_path):
     (tmp_path / "known_hosts").write_bytes(SwitchServer().build_credentials()["known_hosts"])
     done = checkout.run(*SCRIPT, "--known-hosts", str(tmp_path / "known_hosts"), switches.add("sw1"))
