@@ -130,7 +130,8 @@ class YamlLoader:
         return [*YAML_BREAK.split(self._text), ""]
 
     def _read_rest_of_line(self, mark: Any) -> str:
-        return self._lines[mark.line][mark.column : mark.column + _LOOKAHEAD]
+        line: str = self._lines[mark.line]
+        return line[mark.column : mark.column + _LOOKAHEAD]
 
     def _describe_syntax_error(self, error: yaml.MarkedYAMLError) -> NacError:
         mark = error.problem_mark or error.context_mark
