@@ -1,5 +1,7 @@
 """The differences of an IOSXEConfig, in the keys of the data, for the JSON of `status` and `explain`."""
 
+from collections.abc import Sequence
+
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.core.errors import Refused
@@ -16,15 +18,15 @@ def describe_write(obj: JsonObject) -> JsonObject:
     """Return `differences`, the entries with their `key`; `changes`, the lines of `nac diff --observed`; and `notes`."""
     status, reader = get_object(obj, "status"), DriftReader.from_object(obj)
     entries, notes = get_objects(status, "drift", "entries"), _list_notes(status)
-    if get_int(status, "plan", "generation", default=get_int(obj, "metadata", "generation")) != get_int(
-        obj, "metadata", "generation"
-    ):
+    generation = get_int(obj, "metadata", "generation")
+    if get_int(status, "plan", "generation", default=generation) != generation:
         # The pointers lead into data that the object no longer has.
         notes.insert(0, "this is the comparison of an earlier spec; the device has not been read for the current one")
-        reader, named = DriftReader({}, {}, reader.profile), [{**entry, "pointer": ""} for entry in entries]
+        named: Sequence[JsonObject] = [{**entry, "pointer": ""} for entry in entries]
+        reader = DriftReader({}, {}, reader.profile)
         changes = [reader.describe_entry(entry) for entry in named]
     else:
-        named = list(entries)
+        named = entries
         is_apart = [get_bool(entry, "unverified") or "location" in entry for entry in entries]
         changes = [reader.describe_entry(entry) for entry, apart in zip(entries, is_apart, strict=True) if apart]
         changes += reader.compare([entry for entry, apart in zip(entries, is_apart, strict=True) if not apart]).changes

@@ -13,7 +13,7 @@ from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
 from gitops_ctl.api.names import ANNOTATION_OWNER_ID
 from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.crds import require_crd, require_crds
-from gitops_ctl.cli.commands import control
+from gitops_ctl.cli.commands import control, explain
 from gitops_ctl.cli.iosxe.status import (
     explain_config,
     format_config_details,
@@ -94,6 +94,23 @@ def test_differences_and_writes_are_shown_and_the_workers_records_are_not():
     assert DIGEST in dict(rows)["plan"]
     assert all(word in dict(rows)["write"] for word in ("c" * 12, "author", "Applied", "2 create"))
     assert not [record for record in ("persist-id", "owned") if record in json.dumps([summary, facts])]
+
+
+def test_a_comparison_of_an_earlier_spec_is_marked_and_not_named_by_its_pointer():
+    entry = {"operation": "create", "pointer": "/vlan/vlans/0/name", "path": "/vlan/vlan-list[id=77]/name"}
+    tree = live(drift={"total": 1, "entries": [entry | {"desired": "old"}]}, plan=a_plan())
+    tree["metadata"]["generation"] = tree["status"]["plan"]["generation"] + 1
+    summary = summarize_config(tree)
+    assert ([change["key"] for change in summary["changes"]], "earlier" in summary["notes"][0]) == (
+        ["vlan.vlans[id=77].name"],
+        True,
+    )
+
+
+def test_explain_lists_only_the_objects_file_of_its_commit():
+    changes = [{"path": f"site/{name}.yaml", "persons": ["ann", "bob"]} for name in ("a", "b")]
+    rows = explain._format_commit_rows({"judged": ["ann"], "changes": changes}, file="site/a.yaml")
+    assert rows == [("judged", "ann"), ("changes", "path: site/a.yaml; persons: ann, bob")]
 
 
 class EarlierInstallation:
