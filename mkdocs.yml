@@ -31,8 +31,9 @@ not_in_nav: |
   /adr/*.md
 nav:
   - index.md
+  - 'Tutorial: first change': tutorial-switches.md
+  - 'Tutorial: the demo': tutorial.md
   - 'Tutorial: first Sync': tutorial-first-sync.md
-  - Tutorial: tutorial.md
   - 'Tutorial: Cilium': tutorial-kube-proxy-switch.md
   - 'Tutorial: racks': tutorial-topology.md
   - 'Tutorial: rollout': tutorial-rollout.md

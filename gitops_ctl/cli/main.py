@@ -137,7 +137,7 @@ class LazyGroup(click.Group):
         width = max(map(len, COMMANDS))
         for title, names in SECTIONS.items():
             with formatter.section(title):
-                formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names if name in COMMANDS])
+                formatter.write_dl([(name.ljust(width), COMMANDS[name][1]) for name in names])
 
     def shell_complete(self, ctx: click.Context, incomplete: str) -> list[CompletionItem]:
         names = [name for name in self.list_commands(ctx) if name.startswith(incomplete)]
@@ -150,7 +150,16 @@ class LazyGroup(click.Group):
 @click.version_option(__version__, prog_name=PROGRAM)
 @click.option("--no-color", is_flag=True, help="Disable colored output, as NO_COLOR does.")
 def cli(no_color: bool) -> None:
-    """Configure switches, and the Kubernetes clusters next to them, from signed Git commits."""
+    """Configure switches, and the Kubernetes clusters next to them, from signed Git commits.
+
+    \b
+    Start here, in an empty directory:
+      gitops-ctl onboard sw1=192.0.2.1  # read your switches; changes nothing
+      gitops-ctl commit --enforce       # review and sign an edit of data/
+      gitops-ctl follow                 # watch it reach each switch
+
+    No hardware at hand? `gitops-ctl lab` starts simulated switches.
+    """  # noqa: D301 - click needs the backspace character
     if no_color:
         os.environ["NO_COLOR"] = "1"
 

@@ -165,6 +165,10 @@ def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:
             f"gitops-ctl bootstrap URL {local} -n {namespace} --path DIRECTORY --grant --wait",
             f"gitops-ctl status -n {namespace}",
         ]
+        if directory.path == default_directory():
+            steps = [f"gitops-ctl onboard -n {namespace} NAME=ADDRESS  # in an empty directory, or your repository"]
+    if state.kubectl:
+        echo("", f"kubectl: {state.kubectl}")
     steps = [f"export KUBECONFIG={shlex.quote(state.kubeconfig)}", *steps, directory.format_command("down")]
     echo("", "next:", *(f"  {step}" for step in steps))
 

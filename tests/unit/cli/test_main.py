@@ -136,7 +136,7 @@ def test_every_listed_command_can_be_loaded_and_has_the_name_of_its_entry() -> N
 
 
 def test_each_command_is_in_one_section_of_the_help() -> None:
-    listed = [name for names in main.SECTIONS.values() for name in names if name in main.COMMANDS]
+    listed = [name for names in main.SECTIONS.values() for name in names]
     assert sorted(listed) == sorted(main.COMMANDS)
 
 
