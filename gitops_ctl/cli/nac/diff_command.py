@@ -66,10 +66,16 @@ def command(device: str | None, observed: bool, no_fold: bool, output: str | Non
     if output in ("json", "yaml", "name"):
         write_diffs(diffs, form=OutputFormat(output), stale=stale)
     else:
-        print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold, stale=stale)
+        messages = [item.message if new or item.error else _suggest_commit(item) for item in stale]
+        print_diffs(diffs, form=cast("DiffForm", output or "data"), fold=not no_fold, stale=messages)
     if any(diff.error for diff in diffs) or any(item.error for item in stale):
         return 1
     return EXIT_DIFFERENT if diffs or stale else 0
+
+
+def _suggest_commit(stale: StaleDirectory) -> str:
+    fixes = f"`gitops-ctl commit` resolves and commits the data; `{stale.command}` only resolves it"
+    return f"the resolved files in {stale.directory or '.'} are stale: {fixes}"
 
 
 def _find_stale(directory: Path, revision: str | None) -> list[StaleDirectory]:

@@ -12,7 +12,7 @@ from gitops_ctl.iosxe.explain.text import DiffForm, fold_diffs, format_diff, nam
 
 
 def print_diffs(
-    diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True, stale: Sequence[StaleDirectory] = ()
+    diffs: Sequence[DeviceDiff], *, form: DiffForm = "data", fold: bool = True, stale: Sequence[str] = ()
 ) -> None:
     """Print each device's lines and a summary. With `fold`, devices that share a change are listed together."""
     named = zip(name_devices(diffs), diffs, strict=True)
@@ -30,7 +30,7 @@ def print_diffs(
     )
     if failed:
         parts.append(f"{failed} {'device' if failed == 1 else 'devices'} could not be compared")
-    echo(*([f"{'; '.join(parts)}."] if parts else []), *(f"! {directory.message}" for directory in stale))
+    echo(*([f"{'; '.join(parts)}."] if parts else []), *(f"! {message}" for message in stale))
 
 
 def write_diffs(diffs: Sequence[DeviceDiff], *, form: OutputFormat, stale: Sequence[StaleDirectory] = ()) -> None:
