@@ -210,8 +210,8 @@ def _list_halt_steps(item: JsonObject, snapshot: Snapshot) -> Iterator[Step]:
 
 def _list_config_consent_steps(item: JsonObject) -> Iterator[Step]:
     digest, grant = get_str(item, "plan", "digest"), get_object(item, "grant")
-    if get_str(grant, "state") not in ("Granted", "Waiting"):
-        return
+    if get_str(grant, "state") not in ("Granted", "Waiting") or get_list(item, "plan", "blockers"):
+        return  # `consent` would refuse
     given = {get_str(entry, "type") for entry in get_objects(grant, "consents") if get_str(entry, "digest") == digest}
     for consent, command in _CONFIG_CONSENTS.items():
         if consent in get_list(item, "plan", "consentsNeeded") and consent not in given:
