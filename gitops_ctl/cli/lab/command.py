@@ -14,6 +14,7 @@ from gitops_ctl.cli.onboard.repository import open_draft, read_contents
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.device.lab_clients import LAB_ADDRESS, LAB_USERNAME
@@ -61,10 +62,11 @@ def start(example: bool, discard: bool, output: OutputFormat) -> int:
         echo("note: the rehearsal starts from the last commit, without your uncommitted changes", err=True)
     devices = run_async(start_rehearsal(rehearsal, directory))
     _report(directory, {"checkout": str(directory.checkout)}, output)
-    problems = [
-        f"{item.name}: {item.comparison.problem}" for item in devices if item.comparison and item.comparison.problem
-    ]
-    echo(*(f"warning: {problem}" for problem in problems), err=True)
+    problems: dict[str, list[str]] = {}
+    for device in devices:
+        if device.comparison and device.comparison.problem:
+            problems.setdefault(device.comparison.problem, []).append(device.name)
+    echo(*(f"warning: {format_list(names)}: {problem}" for problem, names in problems.items()), err=True)
     if output in (OutputFormat.TABLE, OutputFormat.WIDE):
         echo(
             "",
