@@ -22,7 +22,7 @@ _FIELDS = {
 
 
 def render_catalog(docs: Path) -> str:
-    """Return the rows of all marked tables as JSON lines. Those of reasons.md come first, as the devices do there."""
+    """Return the rows of all marked tables as JSON lines, first those of docs/reference/reasons.md."""
     pages = sorted(docs.rglob("*.md"), key=lambda page: (page.name != "reasons.md", page))
     rows = (row for page in pages for row in extract_rows(page.read_text("utf-8"), page.relative_to(docs.parent)))
     return "".join(json.dumps(row, ensure_ascii=False) + "\n" for row in rows)
