@@ -18,7 +18,7 @@ from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.device.credentials import NETCONF_PORT, SSH_PORT
-from gitops_ctl.documents.files.selection import IGNORE_FILE
+from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.fleet.names import MANAGED
 from gitops_ctl.iosxe.validation.project import validate_project
 from gitops_ctl.nac.device import build_object_name
@@ -58,7 +58,9 @@ def write_device_files(
     if not layout.has_sync:
         _write_new(repository, posixpath.join(layout.path, "sync.yaml"), sync)
     project = resolve_files(DirectoryFiles(repository.draft), root)
-    report_problems(validate_project(project), repository.checkout)
+    # An import is valid already. Only data that was there before can add something to it.
+    is_only_imported = repository.contents.root is None
+    report_problems(project.problems if is_only_imported else validate_project(project), repository.checkout)
     options = ExportOptions(namespace=layout.namespace)
     plan = write_resolved_files(project, repository.draft / root, repository.draft / layout.configs, options)
     report_problems(plan.problems, repository.checkout)

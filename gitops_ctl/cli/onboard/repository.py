@@ -19,8 +19,9 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.documents.files.ignore import IGNORE_FILE
 from gitops_ctl.documents.files.nac_data import is_data_file
-from gitops_ctl.documents.files.selection import IGNORE_FILE, select_files
+from gitops_ctl.documents.files.selection import select_files
 from gitops_ctl.documents.files.worktree import find_repository_root, read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, load
 from gitops_ctl.git.git_cli import list_git_ignored, read_local_git_section, run_git
