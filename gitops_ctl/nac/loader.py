@@ -251,7 +251,7 @@ class YamlLoader:
     def _check_lost_text(self, event: Any, key: str, origin: Origin) -> None:
         """Warn about `description: &R&D lab` and `description: ! uplink`."""
         is_lost = event.tag == "!" or (event.anchor and f"*{event.anchor}" not in self._text)
-        if is_lost and self._is_data and key in pasted_text.FREE_TEXT_KEYS:
+        if is_lost and self._is_data and pasted_text.may_hold_punctuation(key):
             self._warn("YAML drops the first word of a value if it starts with & or !", origin, pasted_text.QUOTE_HINT)
 
     def _warn(self, message: str, origin: Origin, hint: str) -> None:
@@ -278,7 +278,7 @@ class YamlLoader:
         is_text = type(value) is str
         if (
             self._has_comments
-            and (is_text or key in pasted_text.FREE_TEXT_KEYS)
+            and (is_text or pasted_text.may_hold_punctuation(key))
             and pasted_text.is_cut_by_comment(key, self._read_rest_of_line(event.end_mark))
         ):
             hint = f"{pasted_text.QUOTE_HINT}; before a comment, write two spaces"

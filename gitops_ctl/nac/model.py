@@ -10,9 +10,9 @@ from gitops_ctl.documents.diagnostic import Diagnostic, Severity
 from gitops_ctl.documents.pointer import parse_pointer
 
 SECRET_PLACEHOLDER: Final = "(from secret)"  # noqa: S105
+"""Placeholder in a resolved configuration for a value that the worker reads from a Secret."""
 KEPT_SECRET: Final = "(on device)"  # noqa: S105
 """In place of a secret: whatever value the device has stays, and none is sent."""
-"""Placeholder in a resolved configuration for a value that the worker reads from a Secret."""
 
 FindModelType: TypeAlias = Callable[[tuple[str, ...]], type | None]
 """Returns `dict` or `list` if the data model has one at these keys below `configuration`, else None."""

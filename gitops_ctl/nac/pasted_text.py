@@ -1,7 +1,10 @@
 """Recognizes text that was pasted into YAML and means something else there. No message quotes it: it may be a secret."""
 
 import re
+from functools import lru_cache
 from typing import Final
+
+from gitops_ctl.core.secret_names import is_secret_name
 
 NO_BREAK_HINT: Final = "replace the no-break spaces (U+00A0) with spaces, or put the value in quotes"
 QUOTE_HINT: Final = "put the whole value in quotes"
@@ -42,6 +45,12 @@ def suggest_syntax_fix(line: str, column: int, text: str) -> str:
     return next((hint for applies, hint in hints if applies), "")
 
 
+@lru_cache(maxsize=4096)
+def may_hold_punctuation(key: str) -> bool:
+    """Return True for free text and passwords, in which `#`, `&` and `!` are rarely meant as YAML."""
+    return key in FREE_TEXT_KEYS or key in ("key", "key_string") or is_secret_name(key)
+
+
 def is_cut_by_comment(key: str, rest: str) -> bool:
     """Return True if `rest`, the line after an unquoted value, is more likely a part of it than a comment: `Port #3`."""
-    return (NUMBER_SIGN_IN_TEXT if key in FREE_TEXT_KEYS else _NUMBER_SIGN).match(rest) is not None
+    return (NUMBER_SIGN_IN_TEXT if may_hold_punctuation(key) else _NUMBER_SIGN).match(rest) is not None

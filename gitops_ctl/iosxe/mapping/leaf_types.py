@@ -35,7 +35,8 @@ class TableModel(DataModel):
         return {key for shape in shapes for key in shape.children}.union(*(leaf.split(".") for leaf in converted))
 
     def is_secret(self, path: tuple[str, ...]) -> bool:
-        return any(shape.secret for shape in _find_shapes(path))
+        shapes = _find_shapes(path)  # an unknown key may be a misspelled `password`
+        return not shapes or any(shape.secret for shape in shapes)
 
     def read_scalar(self, path: tuple[str, ...], text: str, value: Any) -> Any:
         members = find_types(path)

@@ -141,6 +141,17 @@ def test_a_value_is_read_by_the_type_of_its_key(line: str, expected: dict[str, A
     assert [problem.line for problem in problems] == [10] * warns
 
 
+@pytest.mark.parametrize("line", ["password: ab #cd", "secret: #abcd", "secret: &abcd", "password: &ab cd"])
+def test_a_password_that_yaml_cuts_gets_a_hint_to_quote_it(line: str) -> None:
+    _, problems = resolve_one(f"aaa:\n  usernames:\n    - name: a\n      {line}")
+    assert [problem.line for problem in problems if "in quotes" in problem.hint] == [9]
+
+
+def test_the_value_of_a_misspelled_key_is_not_shown() -> None:
+    configuration, problems = resolve_one("aaa: {usernames: [{name: a, pasword: 076543}]}")
+    assert (configuration, "76543" in repr(problems)) == (None, False)
+
+
 def test_names_and_identifiers_keep_their_digits() -> None:
     route = "{prefix: 10.0.0.0, mask: 255.0.0.0, next_hops: [{interface_type: Null, interface_id: 0}]}"
     ports = "{ethernets: [{type: GigabitEthernet, id: 01}], ranges: {ethernets: [{type: GigabitEthernet, from: 2.9, to: 2.10}]}}"
