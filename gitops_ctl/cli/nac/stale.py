@@ -64,11 +64,6 @@ def find_stale_in_commit(checkout: Path, revision: str) -> list[StaleDirectory]:
         return find_stale_in_tree(open_commit_tree(opened.store, opened.commit(revision)), cache)
 
 
-def find_stale(files: ProjectFiles, resolved_paths: Iterable[str]) -> list[StaleDirectory]:
-    """Check the resolved files among `resolved_paths`, without a cache."""
-    return find_stale_in_tree(RepositoryTree(files, tuple(resolved_paths)), ResolveCache())
-
-
 def find_stale_in_tree(tree: RepositoryTree, cache: ResolveCache) -> list[StaleDirectory]:
     """Return the stale directories. Files that were resolved from outside the repository cannot be checked."""
     resolved = find_resolved_files(tree)
