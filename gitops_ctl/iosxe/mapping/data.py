@@ -7,12 +7,14 @@ from dataclasses import dataclass, field
 from typing import Final, Literal, TypeAlias
 
 from gitops_ctl.core.json_value import JsonValue
+from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.mapping.hints import suggest_choice, suggest_structure
 from gitops_ctl.iosxe.mapping.table import DataKind, Shape
 from gitops_ctl.iosxe.mapping.values import format_choices
 from gitops_ctl.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 
 MAX_VALUE_LENGTH: Final = 65_536
+_MARKS: Final = (KEPT_SECRET, SECRET_PLACEHOLDER, REDACTED)
 _NOT_XML: Final = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\ud800-\udfff\ufffe\uffff]")
 _KIND_NAMES: Final[Mapping[DataKind, str]] = {
     "value": "a single value",
@@ -167,6 +169,9 @@ class DataReader:
             value.unknown = value.kept = True
         elif value.text == SECRET_PLACEHOLDER:
             return self._reject_value(pointer, "comes from a Secret, but no secret reference has its pointer")
+        if shape.secret and not value.unknown and value.text.strip().lower() in _MARKS:
+            hint = f"give the secret itself, or write exactly {KEPT_SECRET} in the data to leave it alone"
+            return self._reject_value(pointer, "is a mark that stands for a secret", hint)
         if len(value.text) > MAX_VALUE_LENGTH:
             return self._reject_value(pointer, f"is longer than {MAX_VALUE_LENGTH} characters")
         if _NOT_XML.search(value.text):

@@ -2,7 +2,9 @@
 
 import os
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from functools import cache
+from typing import Literal
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
@@ -45,12 +47,17 @@ def validate_configuration(
     secret_pointers: Iterable[str] = (),
     release: str = "",
     platform: str = "",
-    check_secret_types: bool = False,
+    mistyped: Literal["error", "warning"] | None = None,
 ) -> list[MappingDiagnostic]:
-    """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked."""
+    """Return all errors and warnings. The values at `secret_pointers` are not known and are not checked.
+
+    `mistyped` is the severity of a secret that cannot be of its type; without it, none is reported.
+    """
     mask = SecretMask(_get_process_key())
     root, diagnostics = _render(configuration, dict.fromkeys(secret_pointers), mask, Profile(release, platform))
-    return [*diagnostics, *find_mistyped_secrets(root)] if check_secret_types else diagnostics
+    if mistyped:
+        diagnostics += (replace(found, severity=mistyped) for found in find_mistyped_secrets(root))
+    return diagnostics
 
 
 def render_configuration(

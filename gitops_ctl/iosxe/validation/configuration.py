@@ -6,6 +6,7 @@ from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.diagnostic import Severity
 from gitops_ctl.documents.shape import ObjectDiagnostic
 from gitops_ctl.iosxe.mapping.engine import validate_configuration
 from gitops_ctl.iosxe.mapping.profile import RELEASES, Profile
@@ -18,9 +19,9 @@ _MAX_SUGGESTION_CANDIDATES: Final = 200
 
 
 def check_mapping(
-    configuration: JsonObject, *, secret_pointers: Collection[str], profile: Profile
+    configuration: JsonObject, *, secret_pointers: Collection[str], profile: Profile, mistyped: Severity = "error"
 ) -> list[ObjectDiagnostic]:
-    """Return the errors and warnings of the mapping tables."""
+    """Return the errors and warnings of the mapping tables. `mistyped` is for a secret that cannot be of its type."""
     return [
         ObjectDiagnostic(
             ErrorCode.CONFIGURATION_INVALID,
@@ -34,7 +35,7 @@ def check_mapping(
             secret_pointers=tuple(secret_pointers),
             release=profile.release,
             platform=profile.platform,
-            check_secret_types=True,
+            mistyped=mistyped,
         )
     ]
 

@@ -34,8 +34,9 @@ def check_spec(document: Document) -> list[ObjectDiagnostic]:
     profile = read_profile(get_object(document.tree, "spec", "yangProfile"))
     diagnostics = [*_find_nulls(document), *_prefix_pointers(find_unresolved(configuration))]
     diagnostics = diagnostics or list(_check_secret_refs(document.tree, configuration))
+    # A Sync must still apply the commits that it has accepted. The worker never sends a mistyped secret.
     diagnostics = diagnostics or _prefix_pointers(
-        check_mapping(configuration, secret_pointers=secrets, profile=profile)
+        check_mapping(configuration, secret_pointers=secrets, profile=profile, mistyped="warning")
     )
     errors = [diagnostic for diagnostic in diagnostics if diagnostic.severity == "error"]
     # The warnings about a resolved file are reported at the raw data, where they can be fixed.

@@ -22,11 +22,11 @@ def build_blocker(reason: str, message: str) -> PlanBlocker:
 
 
 def list_secret_blockers(plan: Plan, refs: Sequence[ConfigSecretRef]) -> Iterator[PlanBlocker]:
-    """Yield the secrets that cannot be of their type, and those that are to stay on a device that lacks them."""
+    """Yield the secrets to send that cannot be of their type, and those that are to stay on a device that lacks them."""
     paths = {change.pointer: change.path for change in plan.changes if change.is_secret}
     sources = {ref.pointer: f" (key {ref.key} of Secret {ref.name})" for ref in refs}
-    for found in find_mistyped_secrets(plan.declared):
-        where = paths.get(found.pointer, found.pointer) + sources.get(found.pointer, "")
+    for found in (found for found in find_mistyped_secrets(plan.declared) if found.pointer in paths):
+        where = paths[found.pointer] + sources.get(found.pointer, "")
         yield build_blocker("SecretInvalid", f"{where}: {found.message}; {found.hint}")
     for pointer in plan.missing_secrets:
         message = f"the data says {KEPT_SECRET}, and the device has no value there; give it one with !env KEY"

@@ -1,14 +1,20 @@
 """Imported secrets, the types of secrets, and the logins of administrators, against a simulated switch."""
 
+import json
+
 import pytest
 
+from gitops_ctl.core.redact import REDACTED
+from gitops_ctl.documents.loader import load
 from gitops_ctl.iosxe.explain.raw_data import import_resolvable
 from gitops_ctl.iosxe.mapping.engine import render_configuration
 from gitops_ctl.iosxe.mapping.native_xml import build_native, parse_native
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.validation.configuration import check_literal_secrets, check_mapping
+from gitops_ctl.iosxe.validation.spec import check_spec
 from gitops_ctl.local.simulators.iosxe.switch import WRITABLE_RUNNING
 from gitops_ctl.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
+from tests.support.iosxe.nac_checkout import build_config
 from tests.support.iosxe.worker import build_vlans, find_condition, run_with_worker
 
 REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "admin"}]
@@ -93,6 +99,28 @@ def test_a_secret_that_names_its_entry_cannot_be_kept():
     data = {"snmp_server": {"snmp_communities": [{"name": KEPT_SECRET, "permission": "ro"}]}}
     found = check_mapping(data, secret_pointers=(), profile=Profile())
     assert [(item.pointer, item.severity) for item in found] == [("/snmp_server/snmp_communities/0/name", "error")]
+
+
+@pytest.mark.parametrize("mark", [f"{KEPT_SECRET}\n", "(On Device)", REDACTED, f" {SECRET_PLACEHOLDER}"])
+def test_a_mark_is_never_taken_for_a_password(mark):
+    found = check_mapping(user(secret=mark, secret_encryption="0"), secret_pointers=(), profile=Profile())
+    assert (REFS[0]["pointer"], "error") in [(item.pointer, item.severity) for item in found]
+
+
+def test_a_mistyped_value_that_an_earlier_release_wrote_holds_neither_the_sync_nor_the_device(tmp_path):
+    data = user(secret="tulip")
+    (document,) = load(json.dumps(build_config(data)).encode(), file="a.json").documents
+    assert [item.severity for item in check_spec(document)] == ["warning", "warning"]
+
+    async def scenario(rig):
+        edit_by_hand(rig, data)
+        await rig.declare(data | build_vlans(10))
+        await rig.wait_for_reason("InSync")
+        assert rig.read_vlans() == {10: "users-10"}
+        await rig.declare(user(secret="tulip-new"))
+        await rig.wait_for_reason("SecretInvalid")
+
+    run_with_worker(tmp_path, scenario)
 
 
 @pytest.mark.parametrize(
