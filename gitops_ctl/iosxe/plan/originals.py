@@ -218,7 +218,7 @@ def _has_comparable(edit: EditNode) -> bool:
 
 
 def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) -> SavedNode | None:
-    """Return a node whole, or only with the children that the data declares."""
+    """Return a node whole, or only with the children to which the data gives a value."""
     if isinstance(node, AssumedNode) or any(map(is_unreadable, (node.value, *node.keys))):
         return None
     is_atomic = desired is not None and desired.atomic
@@ -227,7 +227,7 @@ def _save_node(node: ConfigNode, desired: ConfigNode | None, *, is_whole: bool) 
     children = (
         _save_node(child, declared.get(node_id), is_whole=is_whole)
         for node_id, child in node.children.items()
-        if is_whole or node_id in declared
+        if is_whole or (node_id in declared and not declared[node_id].kept)
     )
     saved = SavedNode(node.node_id[0], node.keys, node.value, tuple(filter(None, children)), is_atomic, node.secret)
     if node.node_id[0] != node.schema.name and ":" not in node.node_id[0]:

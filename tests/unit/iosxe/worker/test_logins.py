@@ -83,6 +83,19 @@ def test_a_kept_secret_takes_a_new_value_comes_back_with_a_revert_and_goes_only_
     run_with_worker(tmp_path, scenario)
 
 
+def test_undoing_a_change_of_a_hand_made_user_leaves_its_kept_secret_alone(tmp_path):
+    async def scenario(rig):
+        edit_by_hand(rig, user("guest", privilege=1))
+        await rig.declare(user("guest", KEPT_SECRET, privilege=2))
+        await rig.wait_for_reason("InSync")
+        edit_by_hand(rig, user("guest", "$9$tulip$changed", privilege=2))
+        await rig.declare({})
+        await rig.wait_for_reason("InSync")
+        assert [text in rig.read_xml() for text in ("<privilege>1<", "$9$tulip$changed")] == [True, True]
+
+    run_with_worker(tmp_path, scenario)
+
+
 def test_a_user_is_not_created_without_the_secret_that_was_to_stay(tmp_path):
     async def scenario(rig):
         await rig.declare(user(secret=KEPT_SECRET) | build_vlans(10))
