@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import Final
 
 from gitops_ctl.cli.nac.options import resolve_files
 from gitops_ctl.cli.nac.trees import ResolveTarget
@@ -16,6 +17,8 @@ from gitops_ctl.nac.export import ExportOptions, ExportPlan, plan_export
 from gitops_ctl.nac.files import ProjectFiles, RecordingFiles
 from gitops_ctl.nac.incremental import ChangedDevices, InputDigests, compute_digest
 from gitops_ctl.nac.model import NacError, ResolvedProject
+
+_SECRET_REFS: Final = b"\n  secretRefs:\n"
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,8 +120,11 @@ def _plan_changed(
         source=posixpath.relpath(f"/{target.root}", f"/{target.directory}"),
         options=options,
     )
-    # A new file takes its namespace from the others, and a surplus one may be a copy of one of them.
-    if kept and (plan.created or plan.removed or plan.problems):
+    # A new file takes its namespace from the others, and a first secret its Secret. A surplus file may be a copy.
+    gains_secret = any(
+        _SECRET_REFS in data and _SECRET_REFS not in files.read_file(path) for path, data in plan.changed.items()
+    )
+    if kept and (plan.created or plan.removed or plan.problems or gains_secret):
         return None
     problems = (*validate_project(project), *plan.problems)
     if any(problem.is_error for problem in problems):

@@ -151,3 +151,13 @@ def test_enforcing_resolves_the_named_device_and_later_updates_keep_it():
     project.edit("data/global.yaml", "example.net", "example.org")
     project.update()
     assert [name for name in sorted(ALL) if b"driftPolicy: revert" in project.contents[f"site/{name}.yaml"]] == ["b"]
+
+
+def test_the_first_secret_of_a_device_is_read_from_the_secret_of_the_others():
+    project = Project()
+    for name in "ab":
+        project.edit(f"data/sw-{name}.yaml", "configuration: {", "configuration: {system: {enable_secret: !env KEY}, ")
+        project.update()
+        project.contents["site/a.yaml"] = project.contents["site/a.yaml"].replace(b"nac-secrets", b"campus")
+        project.update()
+    assert b"name: campus" in project.contents["site/b.yaml"]
