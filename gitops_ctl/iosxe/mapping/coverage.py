@@ -11,38 +11,12 @@ from gitops_ctl.iosxe.mapping.deprecated_leaves import REPLACED_LEAVES
 from gitops_ctl.iosxe.mapping.device_forms import read_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
 from gitops_ctl.iosxe.mapping.left_out_lines import format_left_out, get_name
+from gitops_ctl.iosxe.mapping.older_nodes import IMPLIED, NODE_PAIRS, read_older_nodes
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.tree import ConfigNode
 
-_SECOND_NODES: Final = tuple(
-    (re.compile(f"(.*)/{shown}"), rf"\1/{imported}")
-    for shown, imported in (
-        ("switchport/(.*)", r"switchport-config/switchport/\2"),
-        ("(logging/event/link-status|cdp/run|ftp/passive)", r"\2-enable"),
-        ("cdp/tlv/app", "cdp/tlv/default-wrp/app"),
-        ("(cdp/tlv/(?:server-)?location)", r"\2-config"),
-        ("(timestamps/(?:debug|log)|cfm/alarm)/(.*)", r"\2-config/\3"),
-        ("(authorization/commands)/(group|local|none|if-authenticated)", r"\2/a#/\3"),
-        ("(trustpoint/enrollment)/([^/]*)", r"\2/enrollment-method/\3"),
-        ("enrollment/enrollment-method/terminal", "enrollment/terminal"),
-        ("domain/name-container/name-no-vrf", "domain/name"),
-        ("forward-protocol/protocol", "forward-protocol-v2/nd"),
-        ("(name-server/no-vrf|name-server/vrf/server-ip-list|host-list/ip-list)", r"\2-ordered"),
-        ("multicast/route-limit", "multicast/route-limit-container/routelimit"),
-        ("(dns/classify-by-domain)", r"\2-with-default"),
-        ("logging/hostip", "logging/host/ipv4-host-list/ipv4-host"),
-        ("logging/console-conf/console", "logging/console-config/console"),
-        ("logging/buffered/(.*)", r"logging/buffered-config/common-config/buffered/\2"),
-        ("std-ace/ipv4-prefix", "std-ace/ipv4-address-prefix"),
-        ("passive-interface-config/default", "passive-interface/default"),
-        ("subscriber-config/template-config/templating", "subscriber/templating"),
-        ("tacacs-server/host/name", "tacacs/server/name"),
-        ("applet/action/(.*)", r"applet/action-config/action/\2"),
-    )
-)
-"""Cisco replaces a node by adding another, and a device then shows one command in both. `#` stands for a position."""
 _SET: Final = ("", "true", "nd")
-"""The ways in which these nodes say that a command is present."""
+"""The ways in which the nodes of a pair say that a command is present."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,8 +47,9 @@ def measure_coverage(native: etree._Element | None, unmapped: Collection[str], p
     """Compare what a device sent with the `unmapped` paths of its import."""
     if native is None:
         return ImportCoverage(0, 0, 0, ())
-    native, schema = read_moved_nodes(native), load_facts(profile)
-    leaves = dict(_list_leaves(native, schema, "", frozenset(unmapped)))
+    native, schema = read_older_nodes(read_moved_nodes(native), profile), load_facts(profile)
+    found = _list_leaves(native, schema, "", frozenset(unmapped))
+    leaves = {leaf: is_imported for leaf, is_imported in found if leaf.get(IMPLIED) is None}
     if profile.release and (version := native.find("{*}version")) is not None:
         leaves[version] = True  # as yang_profile.release
     left = [leaf for leaf, is_imported in leaves.items() if not is_imported]
@@ -118,10 +93,9 @@ class _ImportedLeaves:
     def has_same_setting(self, leaf: etree._Element) -> bool:
         above = [*reversed(list(leaf.iterancestors())), leaf]
         path, value = _describe(leaf)
-        for pattern, template in _SECOND_NODES:
-            if match := pattern.fullmatch(path):
+        for pair in NODE_PAIRS:
+            if pair.is_repeat and (other := pair.translate(path)):
                 # Both nodes are in one list entry: the deepest element that their paths share.
-                other = match.expand(template)
                 pairs = zip(path.split("/"), other.split("/"), strict=False)
                 shared = next((depth for depth, (a, b) in enumerate(pairs) if a != b), len(above))
                 if (other, value) in self._list_settings(above[shared - 1]):

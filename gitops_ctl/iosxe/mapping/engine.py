@@ -18,6 +18,7 @@ from gitops_ctl.iosxe.mapping.data import (
     report_unknown_key,
 )
 from gitops_ctl.iosxe.mapping.facts import load_facts
+from gitops_ctl.iosxe.mapping.older_nodes import require_flags
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.render import TableRenderer
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
@@ -117,6 +118,8 @@ def _render(
             diagnostics.extend(find_unused(data))
     diagnostics.extend(_finish_tree(root, profile))
     split_vlan_entries(root)
+    if profile.is_older:
+        require_flags(root)
     for *_, parent, secret in root.secret_leaves:
         for leaf in parent.children.values():
             leaf.kept |= secret.kept and leaf.write_only

@@ -5,6 +5,7 @@ from lxml import etree
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.iosxe.mapping.device_forms import read_moved_nodes
 from gitops_ctl.iosxe.mapping.facts import YangNode, load_facts
+from gitops_ctl.iosxe.mapping.older_nodes import MOVED, read_older_nodes
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.mapping.secret_mask import SecretMask
 from gitops_ctl.iosxe.mapping.spanning_tree import split_vlan_entries
@@ -50,7 +51,7 @@ def parse_native(
     """Read the `native` element of a device. The mask, if any, learns the secrets in it."""
     root = ConfigNode(load_facts(profile))
     if native is not None:
-        _parse_children(read_moved_nodes(native), root, mask)
+        _parse_children(read_older_nodes(read_moved_nodes(native), profile), root, mask)
         split_vlan_entries(root)
     return root
 
@@ -74,6 +75,7 @@ def _parse_child(element: etree._Element, name: str, parent: ConfigNode, mask: S
     node = parent.children.get(node_id) or ConfigNode(schema, node_id, keys)
     if node.schema is not schema:
         node.stored = (ConfigNode(schema, node_id, keys),)
+    node.older = element.get(MOVED) is not None
     if schema.kind == "leaf":
         node.value = element.text or ""
     elif schema.kind != "leaf-list":

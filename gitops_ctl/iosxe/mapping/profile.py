@@ -43,6 +43,12 @@ class Profile:
         return min(RELEASES, key=lambda known: abs((_parse_release(known) or 0) - number))
 
     @property
+    def is_older(self) -> bool:
+        """True if the release is older than all of `RELEASES`."""
+        number = _parse_release(self.release)
+        return number is not None and number < (_parse_release(RELEASES[0]) or 0)
+
+    @property
     def release_note(self) -> str:
         """Says which model stands in for a release that has none of its own; otherwise empty."""
         if not self.release or _parse_release(self.release) in map(_parse_release, RELEASES):

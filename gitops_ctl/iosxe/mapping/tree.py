@@ -28,6 +28,8 @@ class ConfigNode:
         kept: a secret, or its encryption type, that stays as the device has it.
         permanent, keep: the node is not deleted if it existed before; is never deleted.
         restored: the node is desired because the device had it before, and not because the data declares it.
+        older: the device shows the node, and all below it, only in an older form, which is never written.
+        explicit: a desired default that the device has only if it shows it.
         pointer: the place in the data that a desired node comes from.
         unmapped: the XML of the observed children that no table names, by tag.
         stored: what the device holds and the tree shows in another form: the entries of `spanning-tree`, or a
@@ -49,6 +51,8 @@ class ConfigNode:
     permanent: bool = False
     keep: bool = False
     restored: bool = False
+    older: bool = False
+    explicit: bool = False
     pointer: str = ""
     unmapped: dict[str, list[bytes]] | None = None
     stored: tuple["ConfigNode", ...] = ()
@@ -61,7 +65,7 @@ class ConfigNode:
     @property
     def is_default(self) -> bool:
         """True if the node is a leaf with the value that applies when it is absent."""
-        default = self.schema.default
+        default = None if self.explicit else self.schema.default
         return default is not None and normalize_value(self.schema, self.value) == normalize_value(self.schema, default)
 
     def format_step(self, *, secret: bool = False) -> str:

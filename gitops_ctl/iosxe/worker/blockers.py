@@ -6,12 +6,14 @@ from typing import Final
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
 from gitops_ctl.api.cisco.iosxe_config_status import REASON_OPT_IN_MISSING, PlanBlocker
 from gitops_ctl.core.conditions import truncate
+from gitops_ctl.iosxe.mapping.profile import RELEASES
 from gitops_ctl.iosxe.mapping.secret_types import find_mistyped_secrets
 from gitops_ctl.iosxe.model import ROLLBACK_ADVICE
-from gitops_ctl.iosxe.plan.model import Plan
+from gitops_ctl.iosxe.plan.model import EditNode, Plan
 from gitops_ctl.iosxe.worker.transaction.model import TransactionMode, TransactionReason
 from gitops_ctl.nac.model import KEPT_SECRET
 
+INVALID_REASON: Final = "ConfigurationInvalid"
 SECRET_REASONS: Final = frozenset({"SecretMissing", "SecretInvalid", "SecretForbidden"})
 _MAX_MESSAGE_LENGTH: Final = 1000
 
@@ -31,6 +33,23 @@ def list_secret_blockers(plan: Plan, refs: Sequence[ConfigSecretRef]) -> Iterato
     for pointer in plan.missing_secrets:
         message = f"the data says {KEPT_SECRET}, and the device has no value there; give it one with !env KEY"
         yield build_blocker("SecretMissing", f"{paths.get(pointer, pointer)}: {message}, or remove it from the data")
+
+
+def list_older_node_blockers(
+    edit: EditNode, release: str, path: str = "", *, is_older: bool = False
+) -> Iterator[PlanBlocker]:
+    """Yield the edits of settings that the device keeps only in an older node. They could pass without any effect."""
+    for child in edit.children:
+        below = f"{path}/{child.node.format_step()}"
+        is_refused = is_older or child.node.older or child.node.explicit
+        if is_refused and not child.children:
+            pointer = child.desired.pointer if child.desired else ""
+            where = f"{below} ({pointer})" if pointer else below
+            message = f"IOS XE {release} keeps this setting in an older node, which is read but not written"
+            hint = f"make the change on the device, or upgrade it to {RELEASES[0]} or newer"
+            yield build_blocker(INVALID_REASON, f"{where}: {message}; {hint}")
+        elif is_refused or child.observed is not None or child.node.schema.kind == "container":
+            yield from list_older_node_blockers(child, release, below, is_older=is_refused)
 
 
 def find_write_blocker(mode: TransactionMode, *, allows_unconfirmed: bool) -> PlanBlocker | None:

@@ -36,6 +36,8 @@ class PlanSteps:
     ) -> None:
         self._plan = plan
         self._parse = partial(parse_native, mask=plan.desired.mask, profile=profile)
+        # The way back sends older nodes as the device showed them.
+        self._parse_as_shown = partial(self._parse, profile=Profile(profile.model_release, profile.platform))
         self._is_repair = is_repair
         self._stages = EditStages(plan.edit)
         self._review = WriteReview(plan, profile, lambda change: is_accepted(change, accepted), is_repair=is_repair)
@@ -86,6 +88,6 @@ class PlanSteps:
 
     def _build_reverse(self, before: etree._Element | None, now: etree._Element | None) -> etree._Element | None:
         plan = self._plan
-        old = assume_users(self._parse(before), plan.previous_ownership, plan.desired)
-        edit = plan_reverse(old, assume_users(self._parse(now), plan.ownership, plan.desired), plan.edit)
+        old = assume_users(self._parse_as_shown(before), plan.previous_ownership, plan.desired)
+        edit = plan_reverse(old, assume_users(self._parse_as_shown(now), plan.ownership, plan.desired), plan.edit)
         return build_edit(edit) if edit.children else None

@@ -19,12 +19,11 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.iosxe.model import ROLLBACK_ADVICE
 from gitops_ctl.iosxe.plan.model import Change
-from gitops_ctl.iosxe.worker.blockers import SECRET_REASONS
+from gitops_ctl.iosxe.worker.blockers import INVALID_REASON, SECRET_REASONS
 from gitops_ctl.iosxe.worker.model import Readiness, Trigger
 from gitops_ctl.iosxe.worker.transaction.model import TransactionMode
 from gitops_ctl.iosxe.worker.unverified import describe_unverified, list_names
 
-INVALID_REASON: Final = "ConfigurationInvalid"
 UNVERIFIED_REASON: Final = "ValueUnverified"
 IN_SYNC: Final = Readiness("InSync", "InSync", "the device has the declared configuration", "Ready")
 PAUSED: Final = Readiness("Paused", "Paused", "driftPolicy is pause: the device is not contacted", "Ready")

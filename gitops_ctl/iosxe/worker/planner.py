@@ -32,7 +32,7 @@ from gitops_ctl.iosxe.plan.management import ManagementPath, is_login_change, is
 from gitops_ctl.iosxe.plan.ownership import Ownership, decode_ownership, encode_ownership, release_keys
 from gitops_ctl.iosxe.plan.release_change import move_ownership
 from gitops_ctl.iosxe.plan.resends import list_resends
-from gitops_ctl.iosxe.worker.blockers import find_write_blocker, list_secret_blockers
+from gitops_ctl.iosxe.worker.blockers import find_write_blocker, list_older_node_blockers, list_secret_blockers
 from gitops_ctl.iosxe.worker.change_steps import PlanSteps
 from gitops_ctl.iosxe.worker.cli_blocks import list_unsent_blocks
 from gitops_ctl.iosxe.worker.model import ConfigBlocked
@@ -125,6 +125,10 @@ class ConfigPlanner:
             )
             self._profile = profile
             subtree = build_filter(self._desired, decode_ownership(self._store.status.ownership or ""))
+            if profile.is_older:
+                # The older nodes lie beside those of the tables, and the device may lack either.
+                for section in subtree:
+                    section[:] = []
             # The release chooses the facts, and the hostname tells two chassis with the same configuration apart.
             for name in ("version", "hostname"):
                 if subtree.find(f"{{*}}{name}") is None:
@@ -193,6 +197,8 @@ class ConfigPlanner:
     def _list_blockers(self, comparison: Comparison) -> tuple[PlanBlocker, ...]:
         grant = self._store.status.grant
         blockers = [*self.unread_secrets.values(), *list_secret_blockers(comparison.plan, self._store.spec.secret_refs)]
+        if self._profile.is_older:
+            blockers += list_older_node_blockers(comparison.plan.edit, self._profile.release)
         if comparison.lacks_rollback:
             is_allowed = grant is not None and grant.allow_unconfirmed_writes
             blockers += filter(None, [find_write_blocker(comparison.mode, allows_unconfirmed=is_allowed)])

@@ -21,11 +21,10 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.iosxe.mapping.profile import Profile
 from gitops_ctl.iosxe.plan.management import build_management_filter, find_management_path
 from gitops_ctl.iosxe.worker import status as statuses
-from gitops_ctl.iosxe.worker.blockers import SECRET_REASONS
+from gitops_ctl.iosxe.worker.blockers import INVALID_REASON, SECRET_REASONS
 from gitops_ctl.iosxe.worker.chassis_checks import ChassisCheck
 from gitops_ctl.iosxe.worker.cli_blocks import list_block_states
 from gitops_ctl.iosxe.worker.decision import (
-    INVALID_REASON,
     PAUSED,
     ConfigAction,
     ConfigDecision,
