@@ -23,8 +23,8 @@ class NodePair:
     """The ends of the paths of a node that the tables lack and of the one that they have. `#` stands for a position.
 
     Attributes:
-        reading: how an older release is read through the first node. With `value`, the content is the same. With
-            `flag`, it is empty, and there only while the command is on. With `nested`, each option of a command is
+        reading: how an older release is read through the first node. With `value`, the content is the same, and
+            empty stands for true. A `flag` is there only while the command is on, although that is the default. With `nested`, each option of a command is
             below the one before it. Empty if it is not read.
         is_repeat: the coverage of an import counts the first node as a repeat of the second.
     """
@@ -65,6 +65,14 @@ NODE_PAIRS: Final = (
     NodePair("ace-rule/host", "ace-rule/host-address", "value", is_repeat=False),
     NodePair("ace-rule/dst-host", "ace-rule/dst-host-address", "value", is_repeat=False),
     NodePair("ip/ssh/version", "ip/ssh/ssh-version", "value", is_repeat=False),
+    NodePair("ip/routing", "ip/routing-conf/routing", "value", is_repeat=False),
+    NodePair("bfd/interval", "bfd/interval-interface", "value", is_repeat=False),
+    NodePair("exporter/destination/ip", "exporter/destination/ipdest/ip", "value", is_repeat=False),
+    NodePair("exporter/destination/vrf", "exporter/destination/ipdest/vrf", "value", is_repeat=False),
+    NodePair(
+        "device-tracking/attach-policy", "device-tracking/attached-policies/attach-policy", "value", is_repeat=False
+    ),
+    *(NodePair(f"dot1x/default/a{n}", f"dot1x/default/a{n}-config", "value", is_repeat=False) for n in range(1, 5)),
     *(
         NodePair(f"authorization/commands/{method}", f"authorization/commands/a#/{method}")
         for method in ("group", "local", "none", "if-authenticated")
@@ -132,7 +140,8 @@ def _move(pair: NodePair, element: etree._Element, parent: etree._Element, steps
         return
     for step in steps:
         parent = etree.SubElement(parent, step.tag, {MOVED: ""} if step is steps[0] else {})
-    parent.text = "true" if pair.reading == "flag" and not (element.text or "").strip() else element.text
+    is_boolean = any(member.base == "boolean" for member in steps[-1].type)
+    parent.text = "true" if is_boolean and not (element.text or "").strip() else element.text
     parent.extend(list(element))
     if pair.reading == "nested":
         _flatten_options(parent)

@@ -73,6 +73,16 @@ CASES = [
     ),
     (f"<cdp><run {declare('cdp')}/></cdp>", {"cdp": {"run": True}}),
     ("<logging><console-conf><console>false</console></console-conf></logging>", {"logging": {"console": False}}),
+    ("<ip><routing/></ip>", {"system": {"ip_routing": True}}),
+    (
+        build_port(f"<device-tracking {declare('switch')}><attach-policy>A</attach-policy></device-tracking>"),
+        build_data(device_tracking=True, device_tracking_attached_policies=["A"]),
+    ),
+    (
+        f"<aaa><authentication {declare('aaa')}><dot1x><default><a1><group>A</group></a1><a2><local/></a2></default>"
+        "</dot1x></authentication></aaa>",
+        {"aaa": {"authentication": {"dot1x_defaults": ["A", "local"]}}},
+    ),
     ("<ip><ssh><version>2</version></ssh></ip>", {"system": {"ssh": {"version": "2"}}}),
     (
         f"<ip><multicast><route-limit {declare('multicast')}>99</route-limit></multicast></ip>",
