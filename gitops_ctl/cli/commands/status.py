@@ -78,12 +78,9 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
             if not watch and not hint and any(map(_find_running_check, items)) and clock.boot_s() < deadline_s:
                 await clock.sleep(_REFRESH_S / 4)
                 continue
+            items = [{**item, **_find_running_check(item)} for item in items]
             if (items, hint) != shown:
-                _print_table(
-                    [{**item, **_find_running_check(item)} for item in items],
-                    form=form,
-                    repaint=watch and sys.stdout.isatty(),
-                )
+                _print_table(items, form=form, repaint=watch and sys.stdout.isatty())
                 if hint:
                     echo(hint, err=True)
                 shown = (items, hint)

@@ -289,3 +289,16 @@ def test_explain_reads_history_by_the_policy_path_and_from_the_root_of_the_sourc
     facts: JsonObject = {"path": "site", "targetNamespace": "lab", "policyPath": "policy.yaml", "root": root}
     result = _describe_origin(repo.path, object_id=NAME, details=facts, policy_path="")
     assert result["history"] == f"unchanged since the root {root}"
+
+
+@pytest.mark.parametrize(("reason", "code"), [("UpToDate", 0), ("CheckingResolvedFiles", 1), ("ResolvedFilesStale", 1)])
+async def test_a_source_is_ready_only_once_its_resolved_files_are_known_to_be_current(
+    monkeypatch, reason, code
+) -> None:
+    conditions = [{**READY, "status": "True"}, {**READY, "type": "ResolvedFilesStale", "reason": reason}]
+    item = summarize_object(GIT_SOURCE, {**SOURCE_TREE, "status": {"conditions": conditions}})
+    monkeypatch.setattr("gitops_ctl.cli.commands.status.connect", nullcontext)
+    monkeypatch.setattr("gitops_ctl.cli.commands.status.list_summaries", AsyncMock(return_value=[item]))
+    monkeypatch.setattr("gitops_ctl.cli.commands.status.fetch_manager_hint", AsyncMock(return_value=""))
+    monkeypatch.setattr("gitops_ctl.cli.commands.status._CHECK_WAIT_S", 0)
+    assert await _run_status(ClusterTarget(None, None, ""), watch=False, form=OutputFormat.JSON) == code
