@@ -87,6 +87,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
         "Prepare a signed change that controls a software rollout.",
     ),
     "schema": ("gitops_ctl.cli.commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
+    "secret": ("gitops_ctl.cli.commands.secret:secret", "Store the value of a password that the data refers to."),
     "status": (
         "gitops_ctl.cli.commands.status:status",
         "Show the state of repositories, switches and rollouts.",
@@ -109,7 +110,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
 # The sections of `--help`, with their commands in the order of use.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "onboard", "up", "down"),
-    "Change switches": ("commit", "follow", "nac", "check", "consent"),
+    "Change switches": ("commit", "follow", "nac", "check", "secret", "consent"),
     "See what happens": ("status", "ui", "explain", "events", "report"),
     "Decide who may change what": ("trust", "verify", "recover"),
     "Upgrade switch software": ("plan", "approve", "rollout"),

@@ -1,10 +1,14 @@
-"""Warn in `gitops-ctl status` when no manager is running, because the status may be stale."""
+"""Warn in `gitops-ctl status` when no manager or device worker is running, because the status may be stale."""
 
+import os
 from collections.abc import Sequence
 from datetime import datetime
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.names import MANAGER_LEASE, SYSTEM_NAMESPACE
+from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, get_int, get_str
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
@@ -43,3 +47,19 @@ def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject]
     return (
         f"warning: the manager was last running at {to_rfc3339(renewed)}, so this status may be out of date; {_REMEDY}"
     )
+
+
+def build_worker_hint(target: ClusterTarget) -> str:
+    """Return a warning if the local system that `onboard` used here now runs without the worker of its devices."""
+    recorded = read_checkout_cluster(Path())
+    named = target.kubeconfig or os.environ.get("KUBECONFIG")
+    if recorded is None or target.context or (named and Path(named).absolute() != recorded.kubeconfig):
+        return ""
+    from gitops_ctl.local.state import SystemDirectory  # noqa: PLC0415 - slow to import
+
+    system = SystemDirectory(recorded.kubeconfig.parent)
+    state = system.state() if recorded.kubeconfig == system.admin_kubeconfig else None
+    if state is None or state.kind != "processes" or state.devices == recorded.namespace:
+        return ""
+    fix = f"run `{system.format_command('down')}`, then `{system.format_command('up')}` in this directory"
+    return f"warning: the local system runs without its device worker, so no device is compared or written; {fix}"

@@ -117,8 +117,8 @@ async def load_cluster(
     if not paths:
         if named or context or not os.environ.get("KUBERNETES_SERVICE_HOST"):
             hint = (
-                "pass --kubeconfig or set KUBECONFIG; `gitops-ctl up` starts a local cluster and prints its `export "
-                "KUBECONFIG=` line"
+                "run this in the directory where you ran `gitops-ctl onboard`, pass --kubeconfig or set KUBECONFIG; "
+                "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line"
             )
             raise _unreachable_error(f"no kubeconfig at {names}", hint=hint)
         return _load_in_cluster(clock or SystemClock())

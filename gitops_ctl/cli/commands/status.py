@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING
 import click
 
 from gitops_ctl.api.names import CHECKING_RESOLVED_FILES, RESOLVED_FILES_STALE, RESOLVED_FILES_UNCHECKED
+from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.cni_status import is_acceptable, list_migration_summaries
 from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
 from gitops_ctl.cli.held_objects import format_held_objects, shorten_held_message
 from gitops_ctl.cli.iosxe.status import format_config_details, is_config_pending, list_config_summaries
 from gitops_ctl.cli.kinds import GIT_SOURCE, SYNC, CliKind, get_ready_condition
-from gitops_ctl.cli.manager_hint import fetch_manager_hint
+from gitops_ctl.cli.manager_hint import build_worker_hint, fetch_manager_hint
 from gitops_ctl.cli.network.status import format_controller_details, is_controller_pending, list_controller_summaries
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.cli.rollout.status import is_in_progress, rollout_summaries, write_rollout
@@ -43,7 +44,8 @@ def status(*, watch: bool, kubeconfig: Path | None, context: str | None, namespa
     Apart from sources and Syncs, kinds that you may not list are omitted.
 
     Exit code: 0 if everything is Ready, 1 otherwise. A migration, drain, rollout or configuration change in progress, a
-    paused configuration and a waiting proposal count as Ready. A source whose resolved files are stale does not.
+    paused configuration and a waiting proposal count as Ready. A source whose resolved files are stale does not, nor
+    do onboarded devices while the local system runs without their worker.
     """
     return run_async(_run_status(ClusterTarget(kubeconfig, context, namespace), watch=watch, form=output))
 
@@ -74,7 +76,8 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
     async with connect(target) as client:
         while True:
             items = await list_summaries(client, namespace=target.namespace)
-            hint = await fetch_manager_hint(client, items) if items else ""
+            unserved = build_worker_hint(target)
+            hint = (await fetch_manager_hint(client, items) if items else "") or unserved
             if not watch and not hint and any(map(_find_running_check, items)) and clock.boot_s() < deadline_s:
                 await clock.sleep(_REFRESH_S / 4)
                 continue
@@ -85,9 +88,23 @@ async def _run_status(target: ClusterTarget, *, watch: bool, form: OutputFormat)
                     echo(hint, err=True)
                 shown = (items, hint)
             if not watch:
+                if not any(get_str(item, "reason") == RESOLVED_FILES_STALE for item in items):
+                    warn_of_edited_data(Path())
                 checks = (is_acceptable, is_running, is_in_progress, is_config_pending, is_controller_pending)
-                return 0 if all(any(check(item) for check in checks) for item in items) else 1
+                return 0 if not unserved and all(any(check(item) for check in checks) for item in items) else 1
             await clock.sleep(_REFRESH_S)
+
+
+def warn_of_edited_data(directory: Path) -> None:
+    """Say so if a checkout that `onboard` set up has edits that the devices were not compared with."""
+    if read_checkout_cluster(directory) is None:
+        return
+    from gitops_ctl.cli.nac.stale import find_stale_in_checkout  # noqa: PLC0415 - slow to import
+    from gitops_ctl.documents.files.worktree import find_repository_root  # noqa: PLC0415
+
+    for stale in find_stale_in_checkout(find_repository_root(directory)):
+        cause = f"the data was edited, and the resolved files in {stale.directory or '.'} are stale"
+        echo(f"warning: {cause}. This status does not include the edit; `gitops-ctl commit` commits it.", err=True)
 
 
 def _find_running_check(item: JsonObject) -> JsonObject:

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
@@ -66,7 +67,8 @@ def _validate_namespace(_context: click.Context, _option: click.Parameter, value
     "--devices",
     metavar="NAMESPACE",
     callback=_validate_namespace,
-    help="Run the network worker for the CiscoDevices of this namespace on this machine.",
+    help="Run the network worker for the CiscoDevices of this namespace on this machine. Default: the one that "
+    "`onboard` used here.",
 )
 @click.option(
     "--controllers",
@@ -117,15 +119,17 @@ def up(  # noqa: PLR0913 - one parameter per option
         raise click.UsageError("--context requires --kubeconfig")
     if (devices or controllers) and not manager:
         raise click.UsageError(f"{'--devices' if devices else '--controllers'} requires the manager; omit --no-manager")
+    system = SystemDirectory(directory.absolute())
+    onboarded = _find_onboarded_namespace(system) if manager and not kubeconfig and provider != "kind" else ""
     request = UpRequest(
-        directory=directory.absolute(),
+        directory=system.path,
         kubeconfig=kubeconfig and kubeconfig.absolute(),
         context=context,
         provider=Provider(provider),
         options=ControlPlaneOptions(audit=audit, nodes=nodes),
         manager=manager,
         forge=forge,
-        devices=devices,
+        devices=devices or onboarded,
         controllers=controllers,
     )
     for warning in list_assets_warnings() if kubeconfig is None else ():
@@ -139,8 +143,18 @@ def up(  # noqa: PLR0913 - one parameter per option
             return
         state = asyncio.run(bring_up(request, progress=progress, clock=clock))
     write_result(_build_result(state), form=output)
-    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
-        _print_next_steps(state, SystemDirectory(request.directory))
+    if output not in (OutputFormat.TABLE, OutputFormat.WIDE):
+        return
+    if onboarded and onboarded == state.devices:
+        echo("", "The devices of this checkout are compared with Git again.", "", "next:", "  gitops-ctl status")
+    else:
+        _print_next_steps(state, system)
+
+
+def _find_onboarded_namespace(system: SystemDirectory) -> str:
+    """Return the namespace of the devices that `onboard` gave to this system from the current checkout."""
+    recorded = read_checkout_cluster(Path()) if system.etcd.exists() else None
+    return recorded.namespace if recorded and recorded.kubeconfig == system.admin_kubeconfig else ""
 
 
 def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:

@@ -194,7 +194,7 @@ class Onboarding:
             if enforced := list(repository.contents.list_enforced()):
                 yield f"enforce the committed data on {format_list(enforced)}, as their driftPolicy says"
         if logins := [secret for secret in secrets if secret["type"] == "Opaque"]:
-            yield f"store the login for {len(logins)} hosts in {where}, not in Git"
+            yield f"store the login for {len(logins)} host{'s' * (len(logins) > 1)} in {where}, not in Git"
         for secret in (secret for secret in secrets if secret["type"] != "Opaque"):
             yield f"store the values of {format_list(sorted(get_object(secret, 'data')))} in {where}"
 

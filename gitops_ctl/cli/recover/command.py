@@ -12,6 +12,7 @@ import click
 from pygit2.enums import DiffOption
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.draft_commit import find_draft_refusal
 from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.output import confirm, echo
@@ -153,9 +154,11 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
     verified = _verify(store, stall, plan, commit=commit)
     run_git("merge", "--quiet", "--ff-only", commit, directory=checkout.path, hint="commit or stash your changes first")
     verbs = ", ".join(sorted({decision.change.verb for decision in verified.decisions})) or "no change"
+    echo("", f"committed {commit[:12]}, which verifies as signed by {verified.signer_text} ({verbs})")
+    if not len(checkout.repository.remotes) and read_checkout_cluster(checkout.path):
+        echo("This checkout has no remote to push to. Next: `gitops-ctl follow`.")
+        return
     echo(
-        "",
-        f"committed {commit[:12]}, which verifies as signed by {verified.signer_text} ({verbs})",
         "Run `git push`. For a protected branch, push it to a new branch and merge that before anything else.",
         f"A squash must keep this line in its message: {trailer}",
     )

@@ -42,8 +42,9 @@ def _extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str |
     def block(reason: str, problem: str) -> PlanBlocker:
         return build_blocker(reason, f"{ref.pointer}: Secret {ref.name} {problem}")
 
+    fix = f"store the value with `gitops-ctl secret {ref.key}`"
     if secret is None:
-        return block("SecretMissing", f"does not exist; create it with type {CONFIG_SECRET_TYPE} and key {ref.key}")
+        return block("SecretMissing", f"does not exist; {fix}")
     if secret.type != CONFIG_SECRET_TYPE:
         return block("SecretInvalid", f"has type {secret.type or 'Opaque'}; recreate it with type {CONFIG_SECRET_TYPE}")
     try:
@@ -51,4 +52,4 @@ def _extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str |
         value = secret.data.get(ref.key, b"").decode().rstrip("\r\n")
     except UnicodeDecodeError:
         return block("SecretInvalid", f"has a value under key {ref.key} that is not UTF-8")
-    return value or block("SecretMissing", f"has no value under key {ref.key}")
+    return value or block("SecretMissing", f"has no value under key {ref.key}; {fix}")

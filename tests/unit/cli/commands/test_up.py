@@ -1,11 +1,15 @@
-"""The options that `up` rejects and the files that `down --purge` removes."""
+"""The options that `up` rejects or takes from the checkout, and the files that `down --purge` removes."""
 
 from pathlib import Path
 
 import pytest
 
+from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.cli.main import run
-from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.cli.manager_hint import build_worker_hint
+from gitops_ctl.git.git_cli import run_git
+from gitops_ctl.local.state import SystemDirectory, SystemState
 
 
 def put(directory: Path, *files: str) -> None:
@@ -59,3 +63,44 @@ def test_up_starts_nothing_in_place_of_what_was_named(
     assert run(["up", *options, "--directory", str(tmp_path)]) == 1
     assert capsys.readouterr().err.startswith("error GC9002 usage")
     assert not list(tmp_path.iterdir())
+
+
+@pytest.fixture
+def onboarded(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> SystemDirectory:
+    """A stopped system, and a current directory that was onboarded to it."""
+    system = SystemDirectory(tmp_path / "system")
+    system.etcd.mkdir(parents=True)
+    run_git("init", "--quiet", "checkout", directory=tmp_path)
+    record_checkout_cluster(tmp_path / "checkout", CheckoutCluster(system.admin_kubeconfig, "", "campus"))
+    monkeypatch.chdir(tmp_path / "checkout")
+    monkeypatch.delenv("KUBECONFIG", raising=False)
+    return system
+
+
+def build_state(devices: str) -> SystemState:
+    return SystemState("processes", "https://127.0.0.1:1", "", "v1", 1, {}, devices=devices)
+
+
+@pytest.mark.parametrize(
+    ("options", "devices"),
+    [([], "campus"), (["--devices", "lab"], "lab"), (["--no-manager"], ""), (["--directory", "other"], "")],
+)
+def test_up_starts_the_worker_of_an_onboarded_checkout_again(onboarded, monkeypatch, options, devices):
+    requests = []
+
+    async def bring_up(request, **_):
+        requests.append(request)
+        return build_state(request.devices)
+
+    monkeypatch.setattr("gitops_ctl.cli.commands.up.bring_up", bring_up)
+    assert run(["up", "--directory", str(onboarded.path), *options]) == 0
+    assert [request.devices for request in requests] == [devices]
+
+
+@pytest.mark.parametrize(
+    ("devices", "kubeconfig", "warns"), [("", None, True), ("campus", None, False), ("", Path("other"), False)]
+)
+def test_status_warns_if_the_worker_of_an_onboarded_checkout_is_not_started(onboarded, devices, kubeconfig, warns):
+    with onboarded.lock():
+        onboarded.write_state(build_state(devices))
+        assert bool(build_worker_hint(ClusterTarget(kubeconfig, None, ""))) is warns

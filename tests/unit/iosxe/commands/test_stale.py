@@ -7,6 +7,8 @@ from pathlib import Path
 import pytest
 
 from gitops_ctl.app.controllers import STALE_CHECK_MODULE
+from gitops_ctl.cli.checkout_cluster import CheckoutCluster, record_checkout_cluster
+from gitops_ctl.cli.commands.status import warn_of_edited_data
 from gitops_ctl.cli.nac.stale import find_stale_in_checkout, find_stale_in_commit
 from gitops_ctl.cli.run import pull_nac
 from gitops_ctl.source.checks.check import check_pull
@@ -115,3 +117,17 @@ async def test_the_managers_child_process_finds_stale_files_and_is_stopped_at_it
     assert report.messages == tuple(item.message for item in find_stale_in_commit(forge.directory / "repo", "HEAD"))
     assert (len(report.messages), "staff" in report.cache, "sw2" in report.cache) == (1, False, True)
     assert await StaleSandbox(STALE_CHECK_MODULE, deadline_s=0).find_stale_files(request) is None
+
+
+def test_status_warns_of_an_uncommitted_edit_in_an_onboarded_checkout(resolved, capsys):
+    def warns():
+        capsys.readouterr()
+        warn_of_edited_data(resolved.root / "site")
+        return "gitops-ctl commit" in capsys.readouterr().err
+
+    resolved.write(RENAMED)
+    assert not warns()
+    record_checkout_cluster(resolved.root, CheckoutCluster(resolved.root / "kubeconfig", "", "network"))
+    assert warns()
+    resolved.write({GROUP: PROJECT[GROUP]})
+    assert not warns()
