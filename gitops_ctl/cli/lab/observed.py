@@ -31,7 +31,11 @@ async def fetch_observed(namespace: str) -> dict[str, ObservedDevice]:
         with suppress(GitopsError, TimeoutError):
             async with asyncio.timeout(_TIMEOUT_S), connect(target) as client:
                 return dict((await client.collect(IOSXE_CONFIG.path(namespace), keep=_read_status, page_size=25)).items)
-    echo("note: no real system says which switches can roll back, so the lab may be wrong about that", err=True)
+    echo(
+        "note: no real system says which switches can roll back or which release they run, so the lab may be wrong "
+        "about that; `gitops-ctl up` starts a stopped one",
+        err=True,
+    )
     return {}
 
 
