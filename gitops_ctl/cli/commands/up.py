@@ -4,6 +4,7 @@ import asyncio
 import shlex
 import shutil
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -119,21 +120,19 @@ def up(  # noqa: PLR0913 - one parameter per option
         raise click.UsageError("--context requires --kubeconfig")
     if (devices or controllers) and not manager:
         raise click.UsageError(f"{'--devices' if devices else '--controllers'} requires the manager; omit --no-manager")
-    system = SystemDirectory(directory.absolute())
-    onboarded = _find_onboarded_namespace(system) if manager and not kubeconfig and provider != "kind" else ""
     request = UpRequest(
-        directory=system.path,
+        directory=directory.absolute(),
         kubeconfig=kubeconfig and kubeconfig.absolute(),
         context=context,
         provider=Provider(provider),
         options=ControlPlaneOptions(audit=audit, nodes=nodes),
         manager=manager,
         forge=forge,
-        devices=devices or onboarded,
+        devices=devices,
         controllers=controllers,
     )
-    for warning in list_assets_warnings() if kubeconfig is None else ():
-        echo(warning, err=True)
+    request = _add_onboarded_devices(request)
+    echo(*(list_assets_warnings() if kubeconfig is None else ()), err=True)
     clock = SystemClock()
     with open_progress(sys.stderr) as progress:
         if foreground:
@@ -143,12 +142,15 @@ def up(  # noqa: PLR0913 - one parameter per option
             return
         state = asyncio.run(bring_up(request, progress=progress, clock=clock))
     write_result(_build_result(state), form=output)
-    if output not in (OutputFormat.TABLE, OutputFormat.WIDE):
-        return
-    if onboarded and onboarded == state.devices:
-        echo("", "The devices of this checkout are compared with Git again.", "", "next:", "  gitops-ctl status")
-    else:
-        _print_next_steps(state, system)
+    if output in (OutputFormat.TABLE, OutputFormat.WIDE):
+        _print_next_steps(state, SystemDirectory(request.directory))
+
+
+def _add_onboarded_devices(request: UpRequest) -> UpRequest:
+    """Without their worker, the devices would keep the status of their last comparison."""
+    if request.devices or request.kubeconfig or not request.manager or request.provider is Provider.KIND:
+        return request
+    return replace(request, devices=_find_onboarded_namespace(SystemDirectory(request.directory)))
 
 
 def _find_onboarded_namespace(system: SystemDirectory) -> str:
@@ -158,6 +160,9 @@ def _find_onboarded_namespace(system: SystemDirectory) -> str:
 
 
 def _print_next_steps(state: SystemState, directory: SystemDirectory) -> None:
+    if state.devices and state.devices == _find_onboarded_namespace(directory):
+        echo("", "The devices of this checkout are compared with Git again.", "", "next:", "  gitops-ctl status")
+        return
     kubectl = "kubectl" if shutil.which("kubectl") else state.kubectl or "kubectl"
     local = "--local" if directory.path == default_directory() else '--local --kubeconfig "$KUBECONFIG"'
     first_steps = [
