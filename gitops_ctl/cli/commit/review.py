@@ -15,7 +15,7 @@ from gitops_ctl.cli.output import echo
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_str
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.iosxe.explain.device_diff import DeviceDiff, compare_fleets
 from gitops_ctl.iosxe.explain.device_spec import DeviceSpec
@@ -92,10 +92,12 @@ def list_opt_ins(store: ObjectStore, changed: ChangedSpecs, namespace: str) -> l
 def add_released_writes(
     diffs: Sequence[DeviceDiff], changed: ChangedSpecs, opt_ins: Sequence[NamespacedName], view: ClusterView
 ) -> list[DeviceDiff]:
-    """Add the writes that were waiting, and that an opt-in or a consent in the commit may let through."""
+    """Add the writes that were waiting, and that go with a change or that an opt-in or a consent may let through."""
     by_key = {NamespacedName(diff.namespace, diff.name): diff for diff in diffs}
     consents = [NamespacedName(spec.namespace, spec.name) for spec in changed.after if spec.id in changed.kept]
-    for key in dict.fromkeys((*opt_ins, *(key for key in consents if key in by_key))):
+    enforced = list_enforced(changed, "")
+    behind = [key for key in enforced if get_int(view.configs.get(key, EMPTY), "status", "drift", "total")]
+    for key in dict.fromkeys((*opt_ins, *(key for key in (*consents, *behind) if key in by_key))):
         diff, live = by_key.get(key, DeviceDiff(*key, key.name)), view.configs.get(key, EMPTY)
         notes = [_OPT_IN_NOTE] if key in opt_ins else []
         is_enforced = get_str(live, "spec", "driftPolicy") == "revert"

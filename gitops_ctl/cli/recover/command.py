@@ -31,6 +31,7 @@ from gitops_ctl.trust.recovery.revert import RevertPlan, plan_revert
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+_STASH_HINT: Final = "commit or stash your changes first"
 _MAX_LISTED: Final = 100
 """Commits named in the message, which must stay below the size limit of a commit."""
 
@@ -139,6 +140,10 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
         checkout, stall.request, tree=plan.tree, message=message, first_seen=stall.first_seen
     ):
         raise _build_refusal(store, stall, plan, error)
+    run_git(
+        "update-index", "-q", "--refresh", directory=checkout.path
+    )  # read-tree takes a touched file for an edited one
+    run_git("read-tree", "--dry-run", "-m", "-u", tip, plan.tree, directory=checkout.path, hint=_STASH_HINT)
     if plan.tree == store.links(stall.base).tree:
         echo("The files return to those of the last accepted commit.")
     else:
@@ -152,7 +157,7 @@ def _commit(checkout: Checkout, stall: Stall, plan: RevertPlan, *, action: str, 
         "commit-tree", "-S", "-p", tip, "-m", message, plan.tree, directory=checkout.path, hint=SIGNING_HINT
     )
     verified = _verify(store, stall, plan, commit=commit)
-    run_git("merge", "--quiet", "--ff-only", commit, directory=checkout.path, hint="commit or stash your changes first")
+    run_git("merge", "--quiet", "--ff-only", commit, directory=checkout.path, hint=_STASH_HINT)
     verbs = ", ".join(sorted({decision.change.verb for decision in verified.decisions})) or "no change"
     echo("", f"committed {commit[:12]}, which verifies as signed by {verified.signer_text} ({verbs})")
     if not len(checkout.repository.remotes) and read_checkout_cluster(checkout.path):

@@ -162,14 +162,16 @@ def test_the_cluster_tells_of_a_missing_opt_in_and_that_no_push_is_needed(repo, 
         assert publishing.find_push_arguments(checkout, view.sources) == ()
 
 
-def test_an_opt_in_shows_the_write_that_waited_for_it(repo, monkeypatch):
+@pytest.mark.parametrize("change", ["opt-in", "data"])
+def test_a_commit_shows_the_write_that_is_still_waiting_on_its_device(repo, monkeypatch, change):
     metadata = {"name": "sw1", "namespace": "net"}
     spec = {"driver": "XE", "address": "192.0.2.1", "allowUnconfirmedWrites": False}
     device = {"apiVersion": "cisco.vk/v1alpha1", "kind": "CiscoDevice", "metadata": metadata, "spec": spec}
     repo.checkout.write({"site/device.json": json.dumps(device)})
+    repo.checkout.edit("site/sw1.yaml", "driftPolicy: report", "driftPolicy: revert")
     repo.checkout.resolve()
     repo.checkout.commit()
-    repo.checkout.edit("site/device.json", "false", "true")
+    repo.checkout.edit(*(("site/device.json", "false", "true") if change == "opt-in" else (GROUP, "staff", "guests")))
     live = build_config({"system": {"hostname": "one"}}, driftPolicy="revert")
     entry = {"operation": "create", "pointer": "/system/hostname", "path": "/hostname", "desired": "one"}
     plan = {"generation": 1, "digest": "sha256:" + "a" * 64, "counts": {"create": 1}}

@@ -125,7 +125,9 @@ def test_a_commit_whose_key_became_valid_only_later_can_be_ratified(scenario, te
 def test_a_checkout_behind_its_upstream_and_uncommitted_work_are_left_alone(scenario, recover) -> None:
     first = scenario.repo.commit({A: config_map("a")})
     scenario.repo.write(A, "work in progress")
-    assert recover("ann", "revert")[0] == 1
+    scenario.repo.git("config", "gpg.ssh.program", "false")  # any attempt to sign would be the error
+    code, text = recover("ann", "revert")
+    assert (code, "stash" in text) == (1, True)
     assert (scenario.repo.head(), (scenario.repo.path / A).read_text()) == (first, "work in progress")
     scenario.repo.branch("upstream")
     scenario.repo.commit({A: config_map("a", v="2")})
