@@ -83,10 +83,15 @@ if [ ! -x .venv/bin/python ]; then
 fi
 echo "installing the packages of uv.lock"
 export UV_PYTHON_DOWNLOADS=never
+sync_packages() {
+    set -- "$uv" sync --frozen --quiet --python .venv/bin/python "$@"
+    # uv can crash inside glibc, rarely. It continues where it stopped, so only that is tried again.
+    "$@" || { [ $? = 139 ] && "$@"; }
+}
 if [ "$MODE" = runtime ]; then
-    "$uv" sync --frozen --quiet --python .venv/bin/python --no-default-groups --inexact
+    sync_packages --no-default-groups --inexact
 else
-    "$uv" sync --frozen --quiet --python .venv/bin/python
+    sync_packages
     touch .venv/.synced
 fi
 touch .venv/.runtime
