@@ -44,7 +44,10 @@ def find_draft_refusal(
         return error
     if signer is None:
         return None
-    draft = run_git("commit-tree", "--no-gpg-sign", "-p", request.tip, "-m", message, tree, directory=checkout.path)
+    try:
+        draft = run_git("commit-tree", "--no-gpg-sign", "-p", request.tip, "-m", message, tree, directory=checkout.path)
+    except Refused:
+        return None  # Git has no name or address yet, and says so itself before it signs
     *_, report = report_history(
         checkout.store,
         request=replace(request, tip=draft),

@@ -94,7 +94,7 @@ def test_P03_a_refspec_that_forces_deletes_or_aims_at_the_base_is_rejected(
 
 def test_P02_a_commit_that_changes_more_than_our_files_is_never_sent(harness: Desk, remote: BareRemote):
     commit = harness.commit(a="x: 2\n", dir__b="y: 2\n")
-    with pytest.raises(InternalError, match=r"changes \['dir/b.yaml'\]"):
+    with pytest.raises(InternalError, match=r"changes dir/b\.yaml"):
         push(harness.request(commit))
     assert remote.git("branch", "--list", OURS) == ""
 

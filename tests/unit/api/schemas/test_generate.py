@@ -94,7 +94,7 @@ def test_injected_fields_are_optional_only_in_editor_schema():
         editor_schema_of("iosxesoftwarerollout"), pattern_options=jsonschema_rs.RegexOptions()
     )
     assert [error.message for error in check.iter_errors({**obj, "spec": bare})] == []
-    with pytest.raises(Refused, match=r"spec\.plan\.requestedBy: Field required.*spec\.approval\.approvedBy"):
+    with pytest.raises(Refused, match=r"spec\.plan\.requestedBy.*spec\.approval\.approvedBy.*Field required"):
         parse(IOSXESoftwareRollout, {**obj, "spec": bare})
 
 

@@ -52,7 +52,8 @@ def test_a_consent_is_written_only_for_a_key_that_has_its_verb(tmp_path, capsys,
     )
     repo = TrustScenario.begin(tmp_path / "repo", policy, files={"apps/access-1.yaml": build_text()}).repo
     repo.git("reset", "--hard")
-    for name, value in {"gpg.format": "ssh", "user.signingKey": str(team[person].path)}.items():
+    identity = {"user.name": person, "user.email": f"{person}@example.net"}
+    for name, value in {**identity, "gpg.format": "ssh", "user.signingKey": str(team[person].path)}.items():
         repo.git("config", name, value)
     monkeypatch.chdir(repo.path)
     assert run(["consent", "management-change", DIGEST, "apps/access-1.yaml"]) == code
