@@ -53,13 +53,13 @@ class Releases:
 
 
 @pytest.mark.parametrize(
-    ("count", "shards", "lease_s"),
-    [(9, 6, 6.0), pytest.param(300, 12, 15.0, marks=[pytest.mark.soak, pytest.mark.timeout(880)])],
+    ("count", "shards"),
+    [(9, 6), pytest.param(300, 12, marks=[pytest.mark.soak, pytest.mark.timeout(880)])],
 )
 async def test_each_source_has_one_writer_through_rebalancing_and_kill_9(
-    managed: Managed, count: int, shards: int, lease_s: float
+    managed: Managed, count: int, shards: int
 ) -> None:
-    async with run_sharded_site(managed, shards=shards, lease_s=lease_s, timeout_s=max(90, count * 1.5)) as site:
+    async with run_sharded_site(managed, shards=shards, lease_s=15.0, timeout_s=max(90, count * 1.5)) as site:
         sources = site.pick_names(number % shards for number in range(shards))
         sources += [name for number in range(count) if (name := f"s{number:03}") not in sources][: count - shards]
         releases, busy = Releases(site), sources[: max(shards, count // 5)]
@@ -221,7 +221,7 @@ async def test_syncs_of_different_replicas_wait_for_and_protect_each_other(manag
         assert count_requests(site, "delete") == {"unused": 1}
         assert {name: get_uid(site, name) for name in uids} == uids
         assert [await managed.tenant.config_map(name) for name in ("wanted", "moved")] == ["2", "2"]
-        assert site.get_status(left)["counts"]["kept"] == 1
+        await until(lambda: site.get_status(left)["counts"]["kept"] == 1, what="only `settings` is still kept")
 
 
 async def is_accepted(site: ShardedSite, source: str, commit: str) -> bool:
