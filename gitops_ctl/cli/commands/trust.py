@@ -7,8 +7,8 @@ from pathlib import Path
 
 import click
 
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.commands.trust_test import test
 from gitops_ctl.cli.history import find_checkout_root, open_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
@@ -21,15 +21,6 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.trust.policy import shadowed_rules
 from gitops_ctl.trust.policy.lockout import HINT, find_lockout
 from gitops_ctl.trust.policy.parser import TrustPolicy, load_policy
-
-_directory = click.option(
-    "-C",
-    "directory",
-    type=click.Path(file_okay=False, path_type=Path),
-    default=Path(),
-    help="Directory of the checkout.",
-)
-_policy_path = click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
 
 
 @click.group()
@@ -49,8 +40,8 @@ def trust() -> None:
     "--email", "emails", metavar="NAME=ADDRESS", multiple=True, help="Committer email address of a person. Repeatable."
 )
 @click.option("--force", is_flag=True, help="Overwrite an existing policy.")
-@_policy_path
-@_directory
+@policy_path_option
+@directory_option
 def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: str, directory: Path) -> None:
     """Write an initial trust policy.
 
@@ -87,8 +78,8 @@ def init(keys: Sequence[str], emails: Sequence[str], force: bool, policy_path: s
 
 @trust.command()
 @click.option("--rev", "revision", metavar="COMMIT", help="Commit whose policy is shown. Default: HEAD.")
-@_policy_path
-@_directory
+@policy_path_option
+@directory_option
 @output_option
 def show(revision: str | None, policy_path: str, directory: Path, output: OutputFormat) -> None:
     """Show the commit and digest to pin, and the people, roles and key fingerprints."""

@@ -10,8 +10,8 @@ from typing import get_args
 import click
 
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.history import RevisionRange, find_checkout_root, open_checkout
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock
@@ -55,14 +55,8 @@ class _VerdictPair:
 @click.option(
     "--policy", "file", type=click.Path(exists=True, dir_okay=False, path_type=Path), help="Policy file to test."
 )
-@click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
-@click.option(
-    "-C",
-    "directory",
-    type=click.Path(file_okay=False, path_type=Path),
-    default=Path(),
-    help="Directory of the checkout.",
-)
+@policy_path_option
+@directory_option
 @output_option
 def test(  # noqa: PLR0913 - one parameter per option
     question: tuple[str, ...],

@@ -8,7 +8,7 @@ from typing import Any
 
 import click
 
-from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.checkout_options import policy_path_option
 from gitops_ctl.cli.commit.checks import TrustCheck, check_draft, require_no_lost_edits
 from gitops_ctl.cli.commit.cluster import ClusterView, read_cluster
 from gitops_ctl.cli.commit.draft import Draft, build_draft, require_plain_head
@@ -64,7 +64,7 @@ class _Request:
 )
 @click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
 @click.option("--push", is_flag=True, help="Push the branch afterwards, if the cluster needs that.")
-@click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
+@policy_path_option
 @click.option(
     "-C", "directory", type=click.Path(exists=True, file_okay=False, path_type=Path), default=Path(), help="Checkout."
 )

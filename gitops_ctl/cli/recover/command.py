@@ -11,8 +11,8 @@ from typing import Final, TypeVar
 import click
 from pygit2.enums import DiffOption
 
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
+from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.draft_commit import find_draft_refusal
 from gitops_ctl.cli.history import Checkout, open_checkout
 from gitops_ctl.cli.output import confirm, echo
@@ -47,14 +47,8 @@ def recover() -> None:
 
 def _add_options(function: _FunctionT) -> _FunctionT:
     for option in (
-        click.option(
-            "-C",
-            "directory",
-            type=click.Path(file_okay=False, path_type=Path),
-            default=Path(),
-            help="Directory of the checkout.",
-        ),
-        click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy."),
+        directory_option,
+        policy_path_option,
         click.option("--root", metavar="COMMIT", help="Pinned root. Default: the first commit with a trust policy."),
         click.option("--yes", is_flag=True, help="Sign without a prompt."),
         click.argument("accepted", default=""),

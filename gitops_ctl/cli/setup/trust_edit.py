@@ -12,9 +12,9 @@ import click
 
 from gitops_ctl.api.gitops.trust_policy import RuleVerb
 from gitops_ctl.api.kinds import ALL_KINDS
-from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.api.schemas.crd import get_custom_kind
 from gitops_ctl.cli.checkout_files import normalize_repository_path
+from gitops_ctl.cli.checkout_options import directory_option, policy_path_option
 from gitops_ctl.cli.history import find_checkout_root, open_checkout
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.policy_template import NamedKey, read_keys
@@ -66,14 +66,8 @@ class _PolicyFile:
 def _edit_policy(edit: Callable[..., bytes]) -> Callable[..., int]:
     """Make a command of a function that returns the new text of the policy."""
 
-    @click.option("--policy-path", default=POLICY_PATH, show_default=True, help="Path of the trust policy.")
-    @click.option(
-        "-C",
-        "directory",
-        type=click.Path(file_okay=False, path_type=Path),
-        default=Path(),
-        help="Directory of the checkout.",
-    )
+    @policy_path_option
+    @directory_option
     @wraps(edit)
     def run(*, policy_path: str, directory: Path, **options: Any) -> int:
         root, policy_path = find_checkout_root(directory), normalize_repository_path(policy_path)
