@@ -7,7 +7,7 @@ each start, so they do not expire while in use.
 
 import os
 from base64 import b64encode
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
@@ -51,11 +51,13 @@ class CertificateAuthority:
         self._key = _read(key_path, _load_private_key)
         self._certificate = _read(self.certificate_path, x509.load_pem_x509_certificate)
 
-    def issue_server(self, name: str) -> tuple[Path, Path]:
-        """Issue a certificate for a loopback server that is also a client of its peers; return it and its key."""
-        names = [x509.DNSName(host) for host in _SERVER_NAMES]
-        addresses = [x509.IPAddress(ip_address(address)) for address in _SERVER_ADDRESSES]
-        return self._issue(name, _build_subject(name, ()), extra=x509.SubjectAlternativeName([*names, *addresses]))
+    def issue_server(self, name: str, *, hosts: Sequence[str] = ()) -> tuple[Path, Path]:
+        """Issue a certificate for a server that is also a client of its peers; return it and its key.
+
+        It is valid on loopback, and for the names and addresses in `hosts`.
+        """
+        names = map(_parse_host, dict.fromkeys((*_SERVER_NAMES, *_SERVER_ADDRESSES, *hosts)))
+        return self._issue(name, _build_subject(name, ()), extra=x509.SubjectAlternativeName(names))
 
     def issue_client(self, name: str, *, user: str, groups: tuple[str, ...] = ()) -> tuple[Path, Path]:
         """Issue a certificate for a Kubernetes user (common name) in groups (organizations); return it and its key."""
@@ -201,6 +203,13 @@ def _start_certificate(
         .not_valid_before(now - timedelta(minutes=5))
         .not_valid_after(now + timedelta(days=days))
     )
+
+
+def _parse_host(host: str) -> x509.GeneralName:
+    try:
+        return x509.IPAddress(ip_address(host))
+    except ValueError:
+        return x509.DNSName(host)
 
 
 def _build_subject(name: str, groups: tuple[str, ...]) -> x509.Name:

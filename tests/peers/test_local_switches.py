@@ -17,11 +17,13 @@ from tests.support.device.netconf_device import QUICK
 
 pytestmark = pytest.mark.peers
 
+ADDRESS = "127.0.0.2"
+"""Not the default, which every local certificate names."""
 OLD = "17.18.02.0.4112.1766116039"
 
 
 async def test_each_switch_answers_on_both_sides_and_the_image_is_what_its_digest_reports(tmp_path):
-    switches = SimulatedFleet(tmp_path / "switches", clock=SystemClock())
+    switches = SimulatedFleet(tmp_path / "switches", clock=SystemClock(), address=ADDRESS)
     hall = [SwitchSpec("access-a1", "FOC24010A01"), SwitchSpec("access-b1", "FOC24010B01", failing=("17.18.03",))]
     await switches.start(hall, [ImageSpec("cat9k.bin", "17.18.03.0.5496.1776157760", 100_000)])
     try:
@@ -29,10 +31,10 @@ async def test_each_switch_answers_on_both_sides_and_the_image_is_what_its_diges
         client = NetconfClient(limits=QUICK)
         for item in hall:
             ports = switches.ports[item.name]
-            async with GnoiClient(SystemClock()).session(GnoiTarget("127.0.0.1", ports.gnoi, tls=material)) as session:
+            async with GnoiClient(SystemClock()).session(GnoiTarget(ADDRESS, ports.gnoi, tls=material)) as session:
                 assert (await session.verify()).version == OLD
             secret = {name: text.encode() for name, text in switches.build_login_secret(item.name).items()}
-            endpoint = parse_ssh_endpoint(secret, name=item.name, address="127.0.0.1", port=ports.netconf)
+            endpoint = parse_ssh_endpoint(secret, name=item.name, address=ADDRESS, port=ports.netconf)
             async with client.session(endpoint) as netconf:
                 assert (await read_install_state(netconf)).is_complete
         assert switches.read_versions() == {"access-a1": OLD, "access-b1": OLD}

@@ -2,7 +2,7 @@
 
 Run this module with the path of a JSON file as its argument:
 
-    {"folder", "certificate", "key", "clients", "imagePort",
+    {"folder", "address", "certificate", "key", "clients", "imagePort",
      "switches": [{"name", "serial", "port", "failing": [VERSION]}],
      "images": [{"name", "version", "bytes"}]}
 
@@ -40,13 +40,13 @@ async def serve(config: dict[str, Any], ready: Path) -> None:
             state = directory / f"{item['name']}.json"
             device = add_gnoi_state(new_device(item["serial"]), failing=item["failing"], rebootS=_REBOOT_S)
             DeviceFile(state).create(device)
-            await stack.enter_async_context(GnoiServer(state, tls=tls, host="127.0.0.1", port=item["port"]))
+            await stack.enter_async_context(GnoiServer(state, tls=tls, host=config["address"], port=item["port"]))
         runner = web.AppRunner(_build_image_app(directory / "images"))
         await runner.setup()
         stack.push_async_callback(runner.cleanup)
         context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
         context.load_cert_chain(config["certificate"], config["key"])
-        await web.TCPSite(runner, "127.0.0.1", config["imagePort"], ssl_context=context).start()
+        await web.TCPSite(runner, config["address"], config["imagePort"], ssl_context=context).start()
         _write_ready_file(ready, images)
         end = asyncio.Event()
         for number in (signal.SIGTERM, signal.SIGINT):

@@ -51,10 +51,11 @@ class ImageSpec:
 
 @dataclass(frozen=True, slots=True)
 class SwitchPorts:
-    """The TCP ports of one switch."""
+    """The TCP ports of one switch, and its address."""
 
     gnoi: int
     netconf: int
+    address: str = LOOPBACK
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +74,9 @@ class SimulatedFleet:
         images: served images by file name; set by `start`.
     """
 
-    def __init__(self, directory: Path, *, clock: Clock) -> None:
+    def __init__(self, directory: Path, *, clock: Clock, address: str = LOOPBACK) -> None:
+        """All servers listen on `address`, and their certificate names it."""
+        self._address = address
         self.ports: Mapping[str, SwitchPorts] = {}
         self.images: Mapping[str, ServedImage] = {}
         self._directory = directory
@@ -95,7 +98,8 @@ class SimulatedFleet:
         """
         numbers = pick_ports(2 * len(switches) + 1)
         pairs = {
-            item.name: SwitchPorts(numbers[2 * index], numbers[2 * index + 1]) for index, item in enumerate(switches)
+            item.name: SwitchPorts(numbers[2 * index], numbers[2 * index + 1], self._address)
+            for index, item in enumerate(switches)
         }
         ready = self._directory / "hall.ready"
         ready.unlink(missing_ok=True)
@@ -103,12 +107,12 @@ class SimulatedFleet:
             await self._processes.spawn(self._build_fleet_server(switches, images, pairs, image_port=numbers[-1]))
             await self._wait_until(ready.exists, "the gNOI servers")
             await self._processes.spawn(self._build_sshd(pairs))
-            await self._wait_until(lambda: all(_is_listening(pair.netconf) for pair in pairs.values()), "sshd")
+            await self._wait_until(lambda: all(map(_is_listening, pairs.values())), "sshd")
         except BaseException:
             await self.stop()
             raise
         self.ports = pairs
-        base = f"https://{LOOPBACK}:{numbers[-1]}"
+        base = f"https://{self._address}:{numbers[-1]}"
         result: dict[str, dict[str, str]] = json.loads(ready.read_text())
         self.images = {name: ServedImage(f"{base}/{name}", item["sha256"]) for name, item in result.items()}
 
@@ -122,7 +126,7 @@ class SimulatedFleet:
         return {
             "username": getpass.getuser(),
             "privateKey": (self._directory / "ssh" / "user").read_text(encoding="ascii"),
-            "known_hosts": f"[{LOOPBACK}]:{self.ports[name].netconf} {public}\n",
+            "known_hosts": f"[{self._address}]:{self.ports[name].netconf} {public}\n",
         }
 
     def build_tls_secret(self) -> Mapping[str, str]:
@@ -149,9 +153,10 @@ class SimulatedFleet:
         *,
         image_port: int,
     ) -> ProcessSpec:
-        certificate, key = self._ca.issue_server("hall-server")
+        certificate, key = self._ca.issue_server("hall-server", hosts=[self._address])
         config = {
             "folder": str(self._directory),
+            "address": self._address,
             "certificate": str(certificate),
             "key": str(key),
             "clients": str(self.ca_file),
@@ -193,7 +198,7 @@ class SimulatedFleet:
 
     def _render_subsystems(self, pairs: Mapping[str, SwitchPorts]) -> bytes:
         """Render one listen port per switch; the port selects the state file."""
-        listen = "".join(f"ListenAddress {LOOPBACK}:{ports.netconf}\n" for ports in pairs.values())
+        listen = "".join(f"ListenAddress {ports.address}:{ports.netconf}\n" for ports in pairs.values())
         run = f"{sys.executable} -P -m gitops_ctl.local.simulators.iosxe.netconf"
         blocks = "".join(
             f"Match LocalPort {ports.netconf}\n  ForceCommand {run} {self._directory / name}.json\n"
@@ -222,8 +227,8 @@ class SimulatedFleet:
             await asyncio.gather(ending, return_exceptions=True)
 
 
-def _is_listening(port: int) -> bool:
-    with suppress(OSError), socket.create_connection((LOOPBACK, port), timeout=1.0):
+def _is_listening(switch: SwitchPorts) -> bool:
+    with suppress(OSError), socket.create_connection((switch.address, switch.netconf), timeout=1.0):
         return True
     return False
 

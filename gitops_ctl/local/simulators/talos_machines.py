@@ -49,7 +49,9 @@ class TalosMachines:
         addresses: `host:port` of the Talos API by machine name; set by `start`.
     """
 
-    def __init__(self, directory: Path, *, clock: Clock) -> None:
+    def __init__(self, directory: Path, *, clock: Clock, address: str = LOOPBACK) -> None:
+        """All machines listen on `address`, and their certificates name it."""
+        self._address = address
         self.addresses: Mapping[str, str] = {}
         self._directory = directory
         self._clock = clock
@@ -72,7 +74,7 @@ class TalosMachines:
             TerminalError: LOCAL_SYSTEM, a machine exited or timed out. Nothing is left running.
         """
         ports = pick_ports(len(machines))
-        listen = {machine.name: f"{LOOPBACK}:{ports[number]}" for number, machine in enumerate(machines)}
+        listen = {machine.name: f"{self._address}:{ports[number]}" for number, machine in enumerate(machines)}
         try:
             for machine in machines:
                 await self._processes.spawn(self._build_process(machine, listen[machine.name], kubeconfig))
@@ -98,7 +100,7 @@ class TalosMachines:
         state = {"nodename": machine.name, "type": machine.role, "version": VERSION}
         path = self._directory / f"{machine.name}.json"
         write_private(path, json.dumps({**state, "persistent": b64encode(machine.config).decode()}).encode())
-        certificate, key = self._ca.issue_server(machine.name)
+        certificate, key = self._ca.issue_server(machine.name, hosts=[self._address])
         options = {
             "state": path,
             "listen": listen,

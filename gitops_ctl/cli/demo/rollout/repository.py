@@ -18,7 +18,6 @@ from gitops_ctl.cli.demo.repository import (
 )
 from gitops_ctl.cli.demo.rollout.workload import ALLOW_DRAIN, DRAIN, HOSTING, HOSTS
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
-from gitops_ctl.local.ports import LOOPBACK
 from gitops_ctl.local.simulators.switches import ImageSpec, ServedImage, SwitchPorts, SwitchSpec
 
 NAMESPACE: Final = DEVICE_NAMESPACE
@@ -117,7 +116,7 @@ def point_to_simulator(obj: JsonObject, ports: Mapping[str, SwitchPorts]) -> Jso
     own, spec = ports[get_str(obj, "metadata", "name")], get_object(obj, "spec")
     gnoi = {**get_object(spec, "gnoi"), "port": own.gnoi}
     left = {name: value for name, value in spec.items() if name != "username"}
-    return {**obj, "spec": {**left, "address": LOOPBACK, "netconfPort": own.netconf, "gnoi": gnoi}}
+    return {**obj, "spec": {**left, "address": own.address, "netconfPort": own.netconf, "gnoi": gnoi}}
 
 
 def render_rollout(release: Release, image: ServedImage) -> str:

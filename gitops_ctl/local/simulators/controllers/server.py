@@ -16,6 +16,7 @@ from aiohttp.typedefs import Handler
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.local.certificates import CertificateAuthority
+from gitops_ctl.local.ports import LOOPBACK
 
 _MAX_REQUEST_BYTES: Final = 16 << 20
 
@@ -144,17 +145,17 @@ class ControllerSimulator(ABC):
     def clear_faults(self) -> None:
         self._injections.clear()
 
-    async def start(self, port: int = 0) -> None:
-        """Listen on the loopback address."""
+    async def start(self, port: int = 0, *, address: str = LOOPBACK) -> None:
+        """Listen, with a certificate for the address."""
         application = web.Application(middlewares=[self._handle], client_max_size=_MAX_REQUEST_BYTES)
         self.add_routes(application.router)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        context.load_cert_chain(*self._authority.issue_server("server"))
+        context.load_cert_chain(*self._authority.issue_server("server", hosts=[address]))
         self._stopping.clear()
         self._runner = web.AppRunner(application, access_log=None, shutdown_timeout=1.0)
         await self._runner.setup()
-        await web.TCPSite(self._runner, "127.0.0.1", port, ssl_context=context).start()
-        self.url = f"https://127.0.0.1:{self._runner.addresses[0][1]}"
+        await web.TCPSite(self._runner, address, port, ssl_context=context).start()
+        self.url = f"https://{address}:{self._runner.addresses[0][1]}"
 
     async def stop(self) -> None:
         self._stopping.set()

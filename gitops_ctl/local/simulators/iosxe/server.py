@@ -1,4 +1,4 @@
-"""Serve simulated switches over SSH on the loopback address, from this process.
+"""Serve simulated switches over SSH, from this process.
 
     with SwitchServer(password="...") as server:
         endpoint = server.add(SimulatedSwitch("access-1"))
@@ -36,8 +36,11 @@ _CLOSE_TIMEOUT_S: Final = 5.0
 class SwitchServer:
     """An SSH server whose switches share one account and one host key. Both are random unless given."""
 
-    def __init__(self, *, username: str = "automation", password: str = "", host_key_seed: bytes = b"") -> None:
+    def __init__(
+        self, *, username: str = "automation", password: str = "", host_key_seed: bytes = b"", address: str = ADDRESS
+    ) -> None:
         """The same `host_key_seed` of 32 bytes gives the same host key after a restart."""
+        self.address = address
         self.username = username
         self.password = password or token_urlsafe(18)
         self._host_key = _build_host_key(host_key_seed or token_bytes(32))
@@ -64,16 +67,16 @@ class SwitchServer:
 
     def add(self, switch: SimulatedSwitch, *, port: int = 0) -> SshEndpoint:
         """Serve `switch` on `port`, or on a free one, and return what a client needs to reach it."""
-        listener = socket.create_server((ADDRESS, port))
+        listener = socket.create_server((self.address, port))
         listener.setblocking(False)
         self._selector.register(listener, selectors.EVENT_READ, switch)
         return parse_ssh_endpoint(
-            self.build_credentials(), name=switch.name, address=ADDRESS, port=listener.getsockname()[1]
+            self.build_credentials(), name=switch.name, address=self.address, port=listener.getsockname()[1]
         )
 
     def build_credentials(self) -> dict[str, bytes]:
         """Return the data of a credential Secret that is valid for every switch of this server."""
-        known_hosts = f"{ADDRESS} {self._host_key.get_name()} {self._host_key.get_base64()}\n"
+        known_hosts = f"{self.address} {self._host_key.get_name()} {self._host_key.get_base64()}\n"
         values = {"username": self.username, "password": self.password, "known_hosts": known_hosts}
         return {key: value.encode() for key, value in values.items()}
 
