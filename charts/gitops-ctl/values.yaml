@@ -100,6 +100,7 @@ managedTopology:
   options: {}
   #  app-hosting-access: readOnly
   #  image-source-allow: [10.0.0.0/8]
+  #  image-source-ca: image-server-ca  # a ConfigMap with ca.crt, in each namespace above
   #  worker-storage-class: gp3
 
 # Network controllers such as Catalyst Center: one worker for each NetworkController.

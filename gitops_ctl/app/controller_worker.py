@@ -62,7 +62,7 @@ async def _run(settings: ControllerWorkerSettings) -> None:
             intent=settings.locate(names.INTENT_DIR),
         )
         worker = ControllerWorker(client, controller, registration, paths, identity=make_replica_identity(None))
-        apps = {"health": (build_health_app(is_ready=lambda: True), settings.health_address)}
+        apps = {"health": (build_health_app(is_ready=lambda: worker.is_ready), settings.health_address)}
         if settings.metrics_address:
             apps["metrics"] = (build_metrics_app(worker.metrics, refresh=lambda: None), settings.metrics_address)
         async with Endpoints(apps) as endpoints:

@@ -99,7 +99,9 @@ def build_plane_worker(
         gnoi=(LabGnoiClient if settings.lab_switches else GnoiClient)(context.clock),
         journal=journal,
         spool=ImageSpool(settings.spool_dir, limit_bytes=settings.spool_limit),
-        sources=ImageSources(AddressRules.from_cidrs(settings.image_source_allow)),
+        sources=ImageSources(
+            AddressRules.from_cidrs(settings.image_source_allow), ca_file=settings.image_source_ca_file
+        ),
         new_id=new_uuid,
         read_only=settings.read_only,
         block_on_unsaved=settings.unsaved_configuration == "block",

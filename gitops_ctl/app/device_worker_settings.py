@@ -24,6 +24,7 @@ class DeviceWorkerSettings:
     spool_dir: Path
     spool_limit: int = SPOOL_LIMIT
     image_source_allow: tuple[str, ...] = ()
+    image_source_ca_file: Path | None = None
     unsaved_configuration: Literal["block", "warn"] = "block"
     evidence_freshness: int = DEFAULT_OBSERVATION_AGE_S
     worker_poll: float = 15.0

@@ -28,6 +28,7 @@ class ManagedTopologyOptions:
         worker_fs_group: group that owns the workers' volumes; 0 if the platform assigns it, as OpenShift does.
         quarantine: audit the workers' accounts, and replace an exposed one at once.
         image_source_allow: non-public networks that image sources may be in.
+        image_source_ca: ConfigMap, in each worker's namespace, with further CAs of image servers.
         unsaved_blocks: an unsaved device configuration blocks the upgrade instead of causing a warning.
         resync_s: maximum time until anything that is not ready is reconciled again.
         worker_poll_s: the same for the waits of a device worker.
@@ -44,6 +45,7 @@ class ManagedTopologyOptions:
     worker_fs_group: int = 65532
     quarantine: bool = False
     image_source_allow: tuple[str, ...] = ()
+    image_source_ca: str = ""
     unsaved_blocks: bool = True
     resync_s: float = 15.0
     worker_poll_s: float = 15.0

@@ -6,6 +6,7 @@ import os
 import ssl
 from collections.abc import AsyncIterator, Iterator, Sequence
 from contextlib import asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -82,6 +83,24 @@ async def test_https_delivers_an_image_without_a_credential(authority: Authority
     assert service.header("Host") == f"images.example.net:{service.port}"
     assert service.header("Accept-Encoding") == "identity"
     assert (service.header("Authorization"), service.header("Cookie")) == ("", "")
+
+
+@pytest.mark.parametrize(
+    "before", [None, b"", b"not a certificate", Authority().pem], ids=["none", "empty", "text", "other"]
+)
+async def test_a_private_ca_counts_from_the_moment_that_its_file_has_it(
+    before: bytes | None, authority: Authority, folder: Path, tmp_path: Path
+) -> None:
+    file = tmp_path / "ca.crt"
+    if before is not None:
+        file.write_bytes(before)
+    sources = ImageSources(LOOPBACK, on_loopback, ca_file=file)
+    async with https_server(authority, folder) as service:
+        error = await failure(sources, https_url(service))
+        assert (error.code, str(file) in str(error)) == (ErrorCode.IMAGE_SOURCE_REFUSED, True)
+        assert await fetched(replace(sources, ca_bundle=authority.pem), https_url(service)) == CONTENT
+        file.write_bytes("# Büro\n".encode() + Authority().pem + authority.pem)
+        assert await fetched(sources, https_url(service)) == CONTENT
 
 
 async def test_a_proxy_of_the_environment_is_not_used(

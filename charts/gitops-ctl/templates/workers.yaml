@@ -106,19 +106,21 @@ spec:
             - name: metrics
               containerPort: 8080
               protocol: TCP
+          # The probes ask only the process, and wait for five minutes of silence: a restart interrupts a request.
           livenessProbe:
             httpGet:
               path: /healthz
               port: health
-            periodSeconds: 10
+            periodSeconds: 20
             timeoutSeconds: 5
-            failureThreshold: 6
+            failureThreshold: 15
           readinessProbe:
             httpGet:
               path: /readyz
               port: health
-            periodSeconds: 10
+            periodSeconds: 5
             timeoutSeconds: 5
+            failureThreshold: 60
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -78,6 +78,11 @@ _FLAGS: Final = (
         help="Private network that may host image servers. Repeatable up to 16 times.",
     ),
     click.option(
+        "--image-source-ca",
+        default="",
+        help="ConfigMap in each device namespace whose key ca.crt has the private CAs of image servers.",
+    ),
+    click.option(
         "--unsaved-configuration",
         type=click.Choice(["block", "warn"]),
         default="block",
@@ -125,6 +130,7 @@ def device_options(function: Callable[..., R]) -> Callable[..., R]:
             worker_fs_group=given.pop("worker_fs_group"),
             quarantine=given.pop("worker_quarantine"),
             image_source_allow=tuple(allowed),
+            image_source_ca=given.pop("image_source_ca"),
             unsaved_blocks=unsaved == "block",
             resync_s=resync_s,
             worker_poll_s=given.pop("worker_poll"),

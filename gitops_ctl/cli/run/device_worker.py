@@ -96,6 +96,11 @@ def _seconds_option(name: str, default: float, help_text: str, *, minimum: float
     help="Private network that may host image servers. Repeatable up to 16 times.",
 )
 @click.option(
+    "--image-source-ca-file",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="PEM file with private CAs of image servers, in addition to the system's. Read at each download.",
+)
+@click.option(
     "--unsaved-configuration",
     type=click.Choice(["block", "warn"]),
     default="block",

@@ -9,6 +9,7 @@ import socket
 import ssl
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager
+from pathlib import Path
 
 import aiohttp
 from aiohttp.abc import AbstractResolver, ResolveResult
@@ -57,7 +58,12 @@ class _PinnedResolver(AbstractResolver):
 
 @asynccontextmanager
 async def open_https_download(
-    endpoint: ImageEndpoint, *, addresses: Sequence[str], max_bytes: int, ca_bundle: bytes | None
+    endpoint: ImageEndpoint,
+    *,
+    addresses: Sequence[str],
+    max_bytes: int,
+    ca_bundle: bytes | None,
+    ca_file: Path | None = None,
 ) -> AsyncIterator[Download]:
     """Start one download attempt.
 
@@ -66,13 +72,16 @@ async def open_https_download(
         addresses: checked IP addresses, at least one.
         max_bytes: the maximum image size.
         ca_bundle: PEM that replaces the system's root CAs; None keeps them.
+        ca_file: PEM file with further CAs.
 
     Raises:
         Unavailable: the connection failed or timed out, or the server is temporarily unavailable.
         BlockedError: the server does not deliver the image.
     """
+    context = _build_ssl_context(ca_bundle)
+    note = _add_private_cas(context, ca_file)
     connector = aiohttp.TCPConnector(
-        resolver=_PinnedResolver(addresses), ssl=_build_ssl_context(ca_bundle), use_dns_cache=False, force_close=True
+        resolver=_PinnedResolver(addresses), ssl=context, use_dns_cache=False, force_close=True
     )
     timeout = aiohttp.ClientTimeout(total=None, sock_connect=CONNECT_S, sock_read=IDLE_TIMEOUT_S)
     headers = {"Accept-Encoding": "identity", "User-Agent": f"gitops-ctl/{__version__}"}
@@ -95,7 +104,7 @@ async def open_https_download(
     except GitopsError:
         raise
     except (aiohttp.ClientConnectorCertificateError, aiohttp.ClientConnectorSSLError) as error:
-        raise build_refused_error(endpoint, f"is not trusted: {_describe_tls_error(error)}") from None
+        raise build_refused_error(endpoint, f"is not trusted: {_describe_tls_error(error)}; {note}") from None
     except (aiohttp.ClientError, TimeoutError) as error:
         raise build_unreachable_error(endpoint, _describe_error(error)) from None
 
@@ -134,6 +143,17 @@ def _build_ssl_context(ca_bundle: bytes | None) -> ssl.SSLContext:
     else:
         context.load_verify_locations(cadata=ca_bundle.decode("ascii", "ignore"))
     return context
+
+
+def _add_private_cas(context: ssl.SSLContext, file: Path | None) -> str:
+    """Return what a failed handshake should say about them. An unusable file does not block other servers."""
+    if file is None:
+        return "a private CA needs the manager's --image-source-ca"
+    try:
+        context.load_verify_locations(cadata=file.read_text(encoding="ascii", errors="ignore"))
+    except (OSError, ValueError):
+        return f"{file} is missing or has no PEM certificate"
+    return f"the CAs in {file} were tried too"
 
 
 def _describe_tls_error(error: aiohttp.ClientConnectorCertificateError | aiohttp.ClientConnectorSSLError) -> str:

@@ -9,6 +9,7 @@ import socket
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from dataclasses import dataclass, field
+from pathlib import Path
 from typing import Final
 
 from gitops_ctl.core.codes import ErrorCode
@@ -43,12 +44,14 @@ class ImageSources:
         resolve: replaced in tests.
         ca_bundle: PEM that replaces the system's root CAs for https; None keeps them.
         max_bytes: the maximum size of one image.
+        ca_file: further CAs for https. It is read at each attempt, and may be missing.
     """
 
     rules: AddressRules = field(default_factory=AddressRules)
     resolve: Resolver = resolve_host
     ca_bundle: bytes | None = None
     max_bytes: int = MAX_IMAGE_BYTES
+    ca_file: Path | None = None
 
     @asynccontextmanager
     async def download(self, endpoint: ImageEndpoint, login: SshEndpoint | None) -> AsyncIterator[Download]:
@@ -73,7 +76,7 @@ class ImageSources:
         addresses = await resolve_allowed_addresses(endpoint, resolve=self.resolve, rules=self.rules)
         if login is None:
             attempt = open_https_download(
-                endpoint, addresses=addresses, max_bytes=self.max_bytes, ca_bundle=self.ca_bundle
+                endpoint, addresses=addresses, max_bytes=self.max_bytes, ca_bundle=self.ca_bundle, ca_file=self.ca_file
             )
         else:
             attempt = open_sftp_download(endpoint, login, addresses=addresses, max_bytes=self.max_bytes)

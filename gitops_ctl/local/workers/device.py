@@ -164,7 +164,7 @@ class WorkerHost:
         argv = (
             *(sys.executable, "-P", "-m", "gitops_ctl", "worker", "device"),
             *pod.options,  # first, because the last value of an option counts
-            f"--plane={plane}",
+            *(f"--plane={plane}", "--health-address=127.0.0.1:0", "--metrics-address="),
             *(f"--namespace={self.namespace}", f"--kubeconfig={kubeconfig}", f"--template-digest={pod.digest}"),
             *(f"--journal-dir={own / 'journal'}", f"--spool-dir={own / 'spool'}", *self.options[plane]),
         )

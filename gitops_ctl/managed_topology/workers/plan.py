@@ -23,6 +23,7 @@ from gitops_ctl.kube.resources import (
     SERVICE_ACCOUNT,
     Resource,
 )
+from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, build_probes
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.managed_topology.workers.rbac import PODS_ROLE
 
@@ -33,6 +34,7 @@ ACCOUNT_EPOCH: Final = "topology.cisco.vk/worker-account-epoch"
 """Annotation of a worker's ServiceAccount: the epoch in which it was created."""
 JOURNAL_DIR: Final = "/var/lib/gitops-ctl/journal"
 SPOOL_DIR: Final = "/var/cache/gitops-ctl/spool"
+_IMAGE_CA_DIR: Final = "/etc/gitops-ctl/image-source-ca"
 ROLE_PREFIX: Final = "cisco-virtual-kubelet-"
 """Prefix of the workers' ClusterRoles. Their names are shared with cisco-virtual-kubelet."""
 
@@ -257,7 +259,7 @@ def pod_template(
     tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions, *, digest: str = ""
 ) -> JsonObject:
     """Build a plane's Pod template. If `digest` is given, add it as an annotation and a variable."""
-    mounts, volumes, arguments = _build_storage(tenant, plane)
+    mounts, volumes, arguments = _build_storage(tenant, plane, options)
     if get_access(plane, options) is WorkerAccess.READ_ONLY:
         arguments.append("--read-only")
     arguments += _build_option_args(tenant, plane, options)
@@ -267,8 +269,10 @@ def pod_template(
         "args": [
             *("worker", "device", f"--plane={plane.value}", f"--namespace={tenant.namespace}"),
             f"--lease-namespace={tenant.lease_namespace}",
+            *ADDRESS_ARGS,
             *arguments,
         ],
+        **build_probes(),
         "env": _build_env(tenant, digest),
         "securityContext": {
             "allowPrivilegeEscalation": False,
@@ -285,6 +289,7 @@ def pod_template(
         "metadata": {"labels": pod_labels(tenant.accounts[plane], plane), **annotations},
         "spec": {
             "serviceAccountName": tenant.accounts[plane],
+            "terminationGracePeriodSeconds": GRACE_PERIOD_S,
             "securityContext": {"runAsNonRoot": True, **group, "seccompProfile": {"type": "RuntimeDefault"}},
             **({"imagePullSecrets": pull_secrets} if pull_secrets else {}),
             "containers": [container],
@@ -308,7 +313,9 @@ def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTo
     return args
 
 
-def _build_storage(tenant: WorkerNamespace, plane: Plane) -> tuple[list[JsonValue], list[JsonValue], list[str]]:
+def _build_storage(
+    tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions
+) -> tuple[list[JsonValue], list[JsonValue], list[str]]:
     """Return mounts, volumes and arguments. Only the network plane's journal is persistent."""
     mounts: list[JsonValue] = [{"name": "tmp", "mountPath": "/tmp"}]  # noqa: S108  the container's own
     volumes: list[JsonValue] = [{"name": "tmp", "emptyDir": {}}]
@@ -317,7 +324,13 @@ def _build_storage(tenant: WorkerNamespace, plane: Plane) -> tuple[list[JsonValu
     claim = {"claimName": f"{tenant.accounts[plane]}-journal"}
     mounts += [{"name": "journal", "mountPath": JOURNAL_DIR}, {"name": "spool", "mountPath": SPOOL_DIR}]
     volumes += [{"name": "journal", "persistentVolumeClaim": claim}, {"name": "spool", "emptyDir": {}}]
-    return mounts, volumes, [f"--journal-dir={JOURNAL_DIR}", f"--spool-dir={SPOOL_DIR}"]
+    arguments = [f"--journal-dir={JOURNAL_DIR}", f"--spool-dir={SPOOL_DIR}"]
+    if options.image_source_ca:
+        # Optional, so that a namespace without the ConfigMap still has a worker.
+        volumes.append({"name": "image-source-ca", "configMap": {"name": options.image_source_ca, "optional": True}})
+        mounts.append({"name": "image-source-ca", "mountPath": _IMAGE_CA_DIR, "readOnly": True})
+        arguments.append(f"--image-source-ca-file={_IMAGE_CA_DIR}/ca.crt")
+    return mounts, volumes, arguments
 
 
 def _build_env(tenant: WorkerNamespace, digest: str) -> list[JsonValue]:

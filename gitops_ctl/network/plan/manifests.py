@@ -9,6 +9,7 @@ from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.names import RBAC_GROUP
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.kube.resources import CONFIG_MAP, DEPLOYMENT, ROLE_BINDING, SERVICE_ACCOUNT
+from gitops_ctl.kube.worker_pod import ADDRESS_ARGS, GRACE_PERIOD_S, build_probes
 from gitops_ctl.network import names
 from gitops_ctl.network.bootstrap import render_bootstrap
 from gitops_ctl.network.model import ControllerIdentity, WorkerBinding, WorkerObject
@@ -16,8 +17,6 @@ from gitops_ctl.network.options import NetworkOptions
 from gitops_ctl.network.plan.projection import Projection
 from gitops_ctl.network.roles import MUTATION_ROLE
 
-_HEALTH_PORT: Final = 8081
-_METRICS_PORT: Final = 8080
 _SECRET_MODE: Final = 0o440
 _RESOURCES: Final[JsonObject] = {"requests": {"cpu": "50m", "memory": "128Mi"}, "limits": {"memory": "512Mi"}}
 _CONFINED: Final[JsonObject] = {
@@ -104,6 +103,7 @@ def _build_deployment_spec(worker: DesiredWorker, options: NetworkOptions) -> Js
     pod: JsonObject = {
         "serviceAccountName": names.build_worker_name(controller.name),
         "enableServiceLinks": False,
+        "terminationGracePeriodSeconds": GRACE_PERIOD_S,
         "securityContext": {"runAsNonRoot": True, **group, "seccompProfile": {"type": "RuntimeDefault"}},
         **({"imagePullSecrets": pull_secrets} if pull_secrets else {}),
         "containers": [{**_build_container(worker.binding, options.worker_image), "volumeMounts": mounts}],
@@ -118,7 +118,6 @@ def _build_deployment_spec(worker: DesiredWorker, options: NetworkOptions) -> Js
 
 
 def _build_container(binding: WorkerBinding, image: str) -> JsonObject:
-    """The probes ask only the process: an outage of the controller must not restart its worker."""
     controller = binding.controller
     return {
         "name": "controller-worker",
@@ -128,22 +127,12 @@ def _build_container(binding: WorkerBinding, image: str) -> JsonObject:
             *(f"--controller-name={controller.name}", f"--controller-uid={controller.uid}"),
             *(f"--controller-type={controller.type}", f"--controller-generation={binding.generation}"),
             f"--controller-descriptor-digest={binding.descriptor_digest}",
-            *(f"--health-address=:{_HEALTH_PORT}", f"--metrics-address=:{_METRICS_PORT}"),
+            *ADDRESS_ARGS,
         ],
-        "ports": [
-            {"name": "metrics", "containerPort": _METRICS_PORT},
-            {"name": "health", "containerPort": _HEALTH_PORT},
-        ],
-        "livenessProbe": _build_probe("/healthz", delay_s=15, period_s=20),
-        "readinessProbe": _build_probe("/readyz", delay_s=5, period_s=10),
+        **build_probes(),
         "resources": _RESOURCES,
         "securityContext": _CONFINED,
     }
-
-
-def _build_probe(path: str, *, delay_s: int, period_s: int) -> JsonObject:
-    timing = {"initialDelaySeconds": delay_s, "periodSeconds": period_s, "timeoutSeconds": 5, "failureThreshold": 6}
-    return {"httpGet": {"path": path, "port": "health"}, **timing}
 
 
 def _list_volumes(worker: DesiredWorker) -> Iterator[tuple[str, str, JsonObject]]:

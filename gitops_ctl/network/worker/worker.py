@@ -75,6 +75,11 @@ class ControllerWorker(ManagedController):
             builder.runs(task)
         super().__init__(builder.build(self._reconcile))
 
+    @property
+    def is_ready(self) -> bool:
+        """True once the configs and their sources are listed. The controller's health does not count."""
+        return self._configs.synced.is_set() and self._sources.synced.is_set()
+
     async def run(self) -> None:
         """Run until `stop` is called and the reconciles in progress have stored their journals."""
         try:

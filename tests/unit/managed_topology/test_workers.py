@@ -202,6 +202,17 @@ def test_a_strict_policy_and_a_lenient_option_reach_the_workers_and_the_defaults
     assert arguments(Plane.NODE, TENANT, brisk) == []
 
 
+def test_the_network_worker_is_told_the_file_in_which_the_private_cas_are_mounted() -> None:
+    options = replace(OPTIONS, image_source_ca="image-ca")
+    spec: Any = pod_template(TENANT, Plane.NETWORK, options)["spec"]
+    [container] = spec["containers"]
+    [volume] = [each for each in spec["volumes"] if "configMap" in each]
+    [mount] = [each for each in container["volumeMounts"] if each["name"] == volume["name"]]
+    assert volume["configMap"] == {"name": "image-ca", "optional": True}
+    assert f"--image-source-ca-file={mount['mountPath']}/ca.crt" in container["args"]
+    assert desired_digest(TENANT, Plane.NODE, options) == desired_digest(TENANT, Plane.NODE, OPTIONS)
+
+
 def test_the_order_of_members_makes_no_other_digest() -> None:
     assert template_digest({"a": 1, "b": {"c": 1, "d": 2}}) == template_digest({"b": {"d": 2, "c": 1}, "a": 1})
 

@@ -1,5 +1,6 @@
 """The parts of `gitops-ctl demo rollout` that need no cluster. See also tests/e2e/test_rollout_demo.py."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import yaml
@@ -14,6 +15,7 @@ from gitops_ctl.cli.demo.rollout.repository import (
 )
 from gitops_ctl.cli.rollout.plan_command import apply_defaults
 from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.kube.worker_pod import ADDRESS_ARGS
 from gitops_ctl.local.simulators.switches import ServedImage, SwitchPorts
 from gitops_ctl.local.workers.device import WorkerHost, WorkerPod, wait_for_worker_pod, write_token_kubeconfig
 from tests.doubles.apiserver.direct import direct_client
@@ -55,6 +57,13 @@ def test_a_worker_runs_with_the_digest_of_its_pod_and_its_own_directories(tmp_pa
     assert spec.argv[-1] == "--worker-poll=1"
     assert f"--journal-dir={tmp_path / 'worker-network/journal'}" in spec.argv
     assert spec.environment == {"SSL_CERT_FILE": "/ca"}
+
+
+def test_a_worker_outside_its_pod_opens_no_port_to_the_network(tmp_path):
+    host = WorkerHost("campus", tmp_path, {}, {"node": ()})
+    spec = host.build_process("node", replace(POD, options=ADDRESS_ARGS), kubeconfig=tmp_path / "kubeconfig")
+    last = dict(argument.split("=", 1) for argument in spec.argv if argument.startswith("--"))
+    assert (last["--health-address"], last["--metrics-address"]) == ("127.0.0.1:0", "")
 
 
 async def test_the_kubeconfig_of_a_worker_holds_the_token_of_its_pod(tmp_path):

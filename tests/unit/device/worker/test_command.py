@@ -79,12 +79,16 @@ def test_each_worker_gets_its_space_and_the_network_worker_its_journal(
     with open_journal(node) as none:
         assert isinstance(build_plane_worker(served, node, none), NodeWorker)
     assert not (tmp_path / "journal").exists()
-    network = settings(tmp_path, image_source_allow=("10.0.0.0/8",), unsaved_configuration="warn")
+    ca = tmp_path / "ca.crt"
+    network = settings(
+        tmp_path, image_source_allow=("10.0.0.0/8",), image_source_ca_file=ca, unsaved_configuration="warn"
+    )
     with open_journal(network) as journal:
         worker = build_plane_worker(served, network, journal)
         assert isinstance(worker, NetworkWorker)
         assert worker._executor is not None
         equipment = worker._deps
+        assert equipment.sources.ca_file == ca
         assert (equipment.lease_namespace, equipment.allowed_networks, equipment.block_on_unsaved) == (
             "campus",
             ("10.0.0.0/8",),
