@@ -5,11 +5,13 @@ ARG PYTHON_IMAGE=python:3.11-slim
 FROM ${PYTHON_IMAGE} AS build
 RUN python -m pip install --no-cache-dir uv==0.13.9
 COPY . /source
-# The root file system of a pod is read-only: what is not compiled here is compiled at each start of a process.
 RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
-    uv sync --project /source --frozen --no-default-groups --no-editable --compile-bytecode --link-mode copy
+    uv sync --project /source --frozen --no-default-groups --no-editable --link-mode copy
 # The pinned kustomize and helm, checked against their SHA-256.
 RUN /opt/gitops-ctl/bin/python -m gitops_ctl.local.programs.renderers
+# Without column numbers, bytecode is a tenth smaller.
+RUN /opt/gitops-ctl/bin/python -B -X no_debug_ranges /source/tools/image/shrink.py
+RUN /opt/gitops-ctl/bin/python -B /source/tools/image/check.py
 
 FROM ${PYTHON_IMAGE}
 # The official images of Python come without the compiled standard library.

@@ -24,6 +24,7 @@ def test_the_build_is_given_everything_that_goes_into_the_package() -> None:
     assert given == {Path(path).parts[0] for path in paths} | {
         project["project"]["readme"],
         "pyproject.toml",
+        "tools/image",
         "uv.lock",
     }
 
