@@ -7,8 +7,6 @@
 The pinned programs run without their conda dependencies.
 """
 
-import asyncio
-import errno
 import os
 import platform
 import shutil
@@ -18,18 +16,18 @@ import zipfile
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import Final
 
 import yaml
 
-from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import BlockedError, TerminalError
+from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import get_list, get_str
-from gitops_ctl.core.system.file_lock import lock_path
+from gitops_ctl.local.programs.archives import install_archive
 from gitops_ctl.local.programs.cache import get_programs_cache
-from gitops_ctl.local.programs.download import PinnedFile, download_file
+from gitops_ctl.local.programs.download import PinnedFile
 from gitops_ctl.local.progress import Progress
 
 if sys.version_info >= (3, 14):
@@ -41,7 +39,6 @@ MIRROR_VARIABLE: Final = "GITOPS_CTL_CONDA_MIRROR"
 _CHANNEL: Final = "conda-forge"
 _DEFAULT_SERVER: Final = "https://conda.anaconda.org"
 _MEGABYTE: Final = 1_000_000
-_POLL_S: Final = 0.2
 
 
 @dataclass(frozen=True, slots=True)
@@ -146,44 +143,14 @@ async def install_package(package: CondaPackage, *, progress: Progress) -> Path:
         Unavailable: the download failed.
         GitopsError: the checksum does not match, or the cache is not writable.
     """
-    downloads = get_programs_cache() / "downloads"
-    try:
-        while not package.directory.is_dir():
-            downloads.mkdir(parents=True, exist_ok=True)
-            with lock_path(downloads, blocking=False) as is_locked:
-                if is_locked:
-                    await _install_if_missing(package, downloads / package.filename, progress)
-                    break
-            progress.update(f"waiting for another process to download {package.name}")
-            await SystemClock().sleep(_POLL_S)
-    except OSError as error:
-        raise BlockedError(
-            f"cannot store {package.name}: {error.strerror}",
-            code=ErrorCode.DISK_SHORT if error.errno == errno.ENOSPC else ErrorCode.LOCAL_SYSTEM,
-            subject=str(get_programs_cache()),
-            hint="point XDG_CACHE_HOME to a writable directory with 1 GB of free space",
-        ) from error
-    return package.directory
+    file = PinnedFile(f"{find_channel_url()}/linux-64/{package.filename}", package.sha256, package.size)
+    return await install_archive(
+        file, package.directory, name=package.name, unpack=partial(_unpack, package), progress=progress
+    )
 
 
-async def _install_if_missing(package: CondaPackage, archive: Path, progress: Progress) -> None:
-    if package.directory.is_dir():
-        return
-
-    def report(received: int) -> None:
-        progress.update(f"downloading {package.name}, MB", done=received // _MEGABYTE, total=package.size // _MEGABYTE)
-
-    report(0)
-    url = f"{find_channel_url()}/linux-64/{package.filename}"
-    await download_file(PinnedFile(url, package.sha256, package.size), archive, report=report)
-    progress.update(f"unpacking {package.name}")
-    await asyncio.to_thread(_unpack, package, archive)
-
-
-def _unpack(package: CondaPackage, archive: Path) -> None:
+def _unpack(package: CondaPackage, archive: Path, staging: Path) -> None:
     """Extract the selected regular files. Links and devices are never created, so nothing can escape."""
-    staging = archive.with_name(f"{package.name}.unpacked")
-    shutil.rmtree(staging, ignore_errors=True)
     with _open_tar(archive) as tar:
         for member in tar:
             path = PurePosixPath(member.name)
@@ -196,8 +163,6 @@ def _unpack(package: CondaPackage, archive: Path) -> None:
                 target.chmod(0o755 if member.mode & 0o100 else 0o644)
     if missing := [name for name in package.members if not (staging / name).exists()]:
         raise TerminalError(f"{package.name} lacks {', '.join(missing)}", code=ErrorCode.LOCAL_SYSTEM)
-    staging.rename(package.directory)
-    archive.unlink()
 
 
 @contextmanager

@@ -36,6 +36,7 @@ class Recipe:
         programs: main package by program name.
         version_variables: packages whose gitVersion is set to the version, as in the upstream build.
         main_version: set `main.Version` to the version without the leading v.
+        version_symbol: a variable that is set to the version.
         tags: build tags.
         needs_c: the build needs a C compiler.
         disk_bytes: free space needed for a clean build, including Go's caches.
@@ -47,6 +48,7 @@ class Recipe:
     programs: Mapping[str, str]
     version_variables: tuple[str, ...] = ()
     main_version: bool = False
+    version_symbol: str = ""
     tags: tuple[str, ...] = ()
     needs_c: bool = False
     disk_bytes: int = 2 * _GIB
@@ -73,6 +75,8 @@ class Recipe:
             values += [f"-X {package}.{variable}={value}" for variable, value in known.items()]
         if self.main_version:
             values.append(f"-X main.Version={self.version.lstrip('v')}")
+        if self.version_symbol:
+            values.append(f"-X {self.version_symbol}={self.version}")
         return " ".join(["-s", "-w", *values])
 
     @property
@@ -133,6 +137,21 @@ KUEUE = Recipe(
     name="kueue",
     module="sigs.k8s.io/kueue",
     programs={"minimalkueue": "sigs.k8s.io/kueue/test/performance/scheduler/minimalkueue"},
+    disk_bytes=3 * _GIB,
+)
+
+# For platforms without a pinned package. A test holds them to the versions of the packages.
+KUSTOMIZE_RECIPE = Recipe(
+    name="kustomize",
+    module="sigs.k8s.io/kustomize/kustomize/v5",
+    programs={"kustomize": "sigs.k8s.io/kustomize/kustomize/v5"},
+    version_symbol="sigs.k8s.io/kustomize/api/provenance.version",
+)
+HELM_RECIPE = Recipe(
+    name="helm",
+    module="helm.sh/helm/v4",
+    programs={"helm": "helm.sh/helm/v4/cmd/helm"},
+    version_symbol="helm.sh/helm/v4/internal/version.version",
     disk_bytes=3 * _GIB,
 )
 

@@ -1,6 +1,6 @@
 """Provide the pinned `kustomize` and `helm`: those of the image, or else a download.
 
-The image's build runs this module to install them.
+The image's build runs this module to install them. Where no package is pinned, as on ARM64, it builds them.
 """
 
 import asyncio
@@ -8,11 +8,14 @@ import shutil
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.local.programs.builder import ProgramBuilder
 from gitops_ctl.local.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package, is_supported_platform
+from gitops_ctl.local.programs.recipes import HELM_RECIPE, KUSTOMIZE_RECIPE
 from gitops_ctl.local.progress import stderr_progress
 from gitops_ctl.render.programs import HELM, KUSTOMIZE, PROGRAM_DIRECTORY, find_installed
 
 PACKAGES: Final = {KUSTOMIZE: KUSTOMIZE_PACKAGE, HELM: HELM_PACKAGES[4]}
+RECIPES: Final = {KUSTOMIZE: KUSTOMIZE_RECIPE, HELM: HELM_RECIPE}
 
 
 def locate_renderer(name: str) -> Path:
@@ -29,12 +32,17 @@ def locate_renderer(name: str) -> Path:
     return package.directory / "bin" / name
 
 
+def _build_renderer(name: str) -> Path:
+    return asyncio.run(ProgramBuilder(progress=stderr_progress()).ensure_programs((RECIPES[name],)))[name]
+
+
 def main() -> None:
     """Install both programs next to gitops-ctl."""
     PROGRAM_DIRECTORY.mkdir(parents=True, exist_ok=True)
+    provide = locate_renderer if is_supported_platform() else _build_renderer
     for name in PACKAGES:
-        if not (PROGRAM_DIRECTORY / name).is_file() and is_supported_platform():
-            shutil.copy(locate_renderer(name), PROGRAM_DIRECTORY / name)
+        if not (PROGRAM_DIRECTORY / name).is_file():
+            shutil.copy(provide(name), PROGRAM_DIRECTORY / name)
 
 
 if __name__ == "__main__":

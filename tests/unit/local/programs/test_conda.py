@@ -15,7 +15,7 @@ from aiohttp.test_utils import TestServer as HttpServer
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import TerminalError, Unavailable
 from gitops_ctl.local.certificates import CertificateAuthority
-from gitops_ctl.local.programs import binaries, conda, golang
+from gitops_ctl.local.programs import binaries, conda, go_toolchain, golang, renderers
 from gitops_ctl.local.programs.cache import get_programs_cache
 from gitops_ctl.local.programs.conda import MIRROR_VARIABLE, CondaPackage, find_channel_url, install_package
 from gitops_ctl.local.progress import LineProgress
@@ -221,3 +221,24 @@ async def test_the_etcd_of_assets_is_asked_for_its_version(tmp_path, monkeypatch
         (tmp_path / name).chmod(0o755)
     monkeypatch.setenv(binaries.ASSETS_VARIABLE, str(tmp_path))
     assert (await binaries.find_binaries(progress=QUIET)).has_old_etcd is is_old
+
+
+async def test_arm64_without_go_builds_the_renderers_with_the_pinned_toolchain(channel, tmp_path, monkeypatch):
+    fake, archive = FakeGo(tmp_path / "go"), io.BytesIO()
+    with zipfile.ZipFile(archive, "w") as content:
+        for name in ("bin/go", "pkg/tool/linux_arm64/link", "src/_go.mod"):
+            content.writestr(f"golang.org/toolchain@v0.0.1-go1.99/{name}", fake.program.read_text())
+    data = channel.files["v0.0.1-go1.99.zip"] = archive.getvalue()
+    toolchain = go_toolchain.GoToolchain("go1.99", hashlib.sha256(data).hexdigest(), len(data))
+    monkeypatch.setattr(go_toolchain, "ARM64_TOOLCHAIN", toolchain)
+    monkeypatch.setattr("platform.machine", lambda: "aarch64")
+    monkeypatch.setattr(golang, "find_go", lambda: None)
+    monkeypatch.setattr("gitops_ctl.local.programs.builder.ProgramBuilder._require_resources", lambda *_: None)
+    monkeypatch.setattr(renderers, "PROGRAM_DIRECTORY", tmp_path / "libexec")
+    monkeypatch.setenv("GOPROXY", f"{channel.url}/,direct")
+    await asyncio.to_thread(renderers.main)
+    assert [request.path for request in channel.requests] == ["/golang.org/toolchain/@v/v0.0.1-go1.99.zip"]
+    built = {name: (tmp_path / "libexec" / name).read_text() for name in list_files(tmp_path / "libexec")}
+    assert built == {"helm": "program helm", "kustomize": "program kustomize"}
+    root = get_programs_cache() / "go1.99"
+    assert [(root / name).stat().st_mode & 0o100 for name in ("pkg/tool/linux_arm64/link", "src/go.mod")] == [0o100, 0]
