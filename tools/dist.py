@@ -1,12 +1,17 @@
-"""`python -m tools.dist [DIRECTORY]`: build the sdist, wheel, chart and SBOM, with their checksums."""
+"""Build the sdist, wheel, chart and SBOM, with their checksums. Images that are given get an SBOM each."""
 
+import argparse
 import asyncio
+import gzip
 import hashlib
 import json
+import os
 import shutil
 import subprocess
 import sys
+import tarfile
 import tempfile
+from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +22,12 @@ from gitops_ctl.local.progress import stderr_progress
 ROOT = Path(__file__).parents[1]
 UV = ROOT / ".uv/bin/uv"
 HELM_PACKAGE = HELM_PACKAGES[max(HELM_PACKAGES)]
+SYFT_PACKAGE = CondaPackage(
+    "syft-1.23.0-ha770c72_0.conda",
+    "001ec51f344b24ae22b855ec7c7a74e63d9c0de8720c72806ba51081155ed000",
+    30_654_266,
+    ("bin/syft",),
+)
 
 
 def build_chart(directory: Path) -> None:
@@ -43,21 +54,69 @@ def describe_program(package: CondaPackage) -> dict[str, Any]:
     return {"type": "application", "bom-ref": purl, "name": name, "version": version, "purl": purl, "hashes": hashes}
 
 
-def main(directory: Path) -> None:
+def read_architecture(archive: Path) -> str:
+    """Return the architecture of the image in a file from `docker save`."""
+    try:
+        with tarfile.open(archive, "r:") as tar:
+            (image,) = json.load(tar.extractfile("manifest.json"))
+            return json.load(tar.extractfile(image["Config"]))["architecture"]
+    except (OSError, tarfile.TarError, KeyError, ValueError) as error:
+        raise SystemExit(f"{archive} is not the output of `docker save` for one image: {error}") from None
+
+
+def build_image_sbom(archive: Path, architecture: str) -> dict[str, Any]:
+    """List what is in the layers: packages of the base image, Python and its packages, and the modules of programs."""
+    syft = asyncio.run(install_package(SYFT_PACKAGE, progress=stderr_progress())) / "bin/syft"
+    names = ("--source-name=gitops-ctl", f"--source-version={__version__}")
+    command = [syft, "scan", "--quiet", f"docker-archive:{archive}", *names, "--output=cyclonedx-json@1.5"]
+    settings = {"SYFT_CHECK_FOR_APP_UPDATE": "false", "SYFT_FILE_METADATA_SELECTION": "none"}
+    sbom = json.loads(subprocess.check_output(command, env=os.environ | settings))
+    if not any(part.get("purl") == f"pkg:pypi/gitops-ctl@{__version__}" for part in sbom.get("components", ())):
+        raise SystemExit(f"{archive} does not hold gitops-ctl {__version__}; build it from this checkout")
+    if architecture == "amd64":
+        # Syft cannot read the versions of these builds. On arm64, it finds them among the Go modules.
+        sbom["components"] += [describe_program(package) for package in (KUSTOMIZE_PACKAGE, HELM_PACKAGE)]
+    return sbom
+
+
+def add_image(archive: Path, directory: Path) -> None:
+    architecture = read_architecture(archive)
+    name = f"gitops-ctl-{__version__}-linux-{architecture}"
+    if (target := directory / f"{name}.tar.gz").exists():
+        raise SystemExit(f"{archive} is the second image for {architecture}; give one for each architecture")
+    write_json(directory / f"{name}.cdx.json", build_image_sbom(archive, architecture))
+    with archive.open("rb") as plain, gzip.open(target, "wb", compresslevel=6) as compressed:
+        shutil.copyfileobj(plain, compressed)
+
+
+def write_json(path: Path, value: Any) -> None:
+    path.write_text(json.dumps(value, indent=2) + "\n")
+
+
+def main(arguments: Sequence[str]) -> None:
+    parser = argparse.ArgumentParser(prog="python -m tools.dist", description=__doc__)
+    parser.add_argument("directory", type=Path, nargs="?", default=ROOT / "dist")
+    parser.add_argument("--tag", help="the Git tag of the release, which must name the version")
+    parser.add_argument("--image", type=Path, action="append", default=[], help="from `docker save`; may be repeated")
+    options = parser.parse_args(arguments)
+    if options.tag not in (None, f"v{__version__}"):
+        parser.error(f"the tag is {options.tag}, but gitops_ctl/__init__.py has the version {__version__}")
     with tempfile.TemporaryDirectory() as name:
         scratch = Path(name)
+        for archive in options.image:
+            add_image(archive, scratch)
         subprocess.run([UV, "build", "--quiet", "--no-create-gitignore", "--out-dir", scratch, ROOT], check=True)
         build_chart(scratch)
-        (scratch / f"gitops_ctl-{__version__}.cdx.json").write_text(json.dumps(build_sbom(), indent=2) + "\n")
+        write_json(scratch / f"gitops_ctl-{__version__}.cdx.json", build_sbom())
         sums = "".join(
             f"{hashlib.sha256(path.read_bytes()).hexdigest()}  {path.name}\n" for path in sorted(scratch.iterdir())
         )
-        directory.mkdir(parents=True, exist_ok=True)
+        options.directory.mkdir(parents=True, exist_ok=True)
         for path in scratch.iterdir():
-            shutil.copy(path, directory)
-    (directory / "SHA256SUMS").write_text(sums)
+            shutil.copy(path, options.directory)
+    (options.directory / "SHA256SUMS").write_text(sums)
     print(sums, end="")
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]) if sys.argv[1:] else ROOT / "dist")
+    main(sys.argv[1:])

@@ -31,6 +31,7 @@ from tools.bench.devices import FRESHNESS_S
 from tools.bench.documents import applications, config_maps
 from tools.bench.environment import start_environment
 from tools.bench.figures import Report, table
+from tools.bench.image_size import measure_image_size
 from tools.bench.many_syncs import measure_empty_manager, measure_many_syncs
 from tools.bench.nac_resolve import measure_fleet, measure_large_device
 from tools.bench.netconf_apply import measure_apply
@@ -163,6 +164,10 @@ async def write_cost(report: Report, sizes: Sizes, directory: Path) -> None:
         await measure_write_cost(made, report, count=sizes.of(1000), rounds=sizes.rounds * 2)
 
 
+async def image_size(report: Report, _sizes: Sizes, directory: Path) -> None:
+    await asyncio.to_thread(measure_image_size, directory, report)
+
+
 async def scaling(what: str, report: Report, sizes: Sizes, directory: Path) -> None:
     await measure_growth(report, directory, what=what, size=sizes.of(USUAL_SIZES[what]))
 
@@ -185,6 +190,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "config-worker": config_worker,
     "controller-report": controller_report,
     "many-syncs": many_syncs,
+    "image-size": image_size,
     "empty-manager": empty_manager,
     "write-cost": write_cost,
     **SCALING,
