@@ -7,7 +7,7 @@ RUN python -m pip install --no-cache-dir uv==0.13.9
 COPY . /source
 RUN UV_PROJECT_ENVIRONMENT=/opt/gitops-ctl UV_PYTHON_DOWNLOADS=never \
     uv sync --project /source --frozen --no-default-groups --no-editable --link-mode copy
-# The pinned kustomize and helm, checked against their SHA-256.
+# kustomize and helm, pinned by SHA-256: packages on x86-64, and a build from Go modules on ARM64.
 RUN /opt/gitops-ctl/bin/python -m gitops_ctl.local.programs.renderers
 # Without column numbers, bytecode is a tenth smaller.
 RUN /opt/gitops-ctl/bin/python -B -X no_debug_ranges /source/tools/image/shrink.py

@@ -79,13 +79,10 @@ def build_image_sbom(archive: Path, architecture: str) -> dict[str, Any]:
     return sbom
 
 
-def add_image(archive: Path, directory: Path) -> None:
-    architecture = read_architecture(archive)
+def add_image(archive: Path, architecture: str, directory: Path) -> None:
     name = f"gitops-ctl-{__version__}-linux-{architecture}"
-    if (target := directory / f"{name}.tar.gz").exists():
-        raise SystemExit(f"{archive} is the second image for {architecture}; give one for each architecture")
     write_json(directory / f"{name}.cdx.json", build_image_sbom(archive, architecture))
-    with archive.open("rb") as plain, gzip.open(target, "wb", compresslevel=6) as compressed:
+    with archive.open("rb") as plain, gzip.open(directory / f"{name}.tar.gz", "wb", compresslevel=6) as compressed:
         shutil.copyfileobj(plain, compressed)
 
 
@@ -101,10 +98,13 @@ def main(arguments: Sequence[str]) -> None:
     options = parser.parse_args(arguments)
     if options.tag not in (None, f"v{__version__}"):
         parser.error(f"the tag is {options.tag}, but gitops_ctl/__init__.py has the version {__version__}")
+    images = {read_architecture(archive): archive for archive in options.image}
+    if len(images) < len(options.image):
+        parser.error("two images have the same architecture; give one for each")
     with tempfile.TemporaryDirectory() as name:
         scratch = Path(name)
-        for archive in options.image:
-            add_image(archive, scratch)
+        for architecture, archive in images.items():
+            add_image(archive, architecture, scratch)
         subprocess.run([UV, "build", "--quiet", "--no-create-gitignore", "--out-dir", scratch, ROOT], check=True)
         build_chart(scratch)
         write_json(scratch / f"gitops_ctl-{__version__}.cdx.json", build_sbom())
