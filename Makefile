@@ -1,7 +1,7 @@
 # `make` lists the targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-all test-slow test-tools check sim faults bench soak peers conformance docs dist
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-all test-slow test-pods test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -21,6 +21,7 @@ help:
 	@echo 'make demo-controllers  sites and IP pools go from a drift report to a simulated Catalyst Center'
 	@echo 'make test          the quick tests of every package, and the main job on a real API server; compiles nothing'
 	@echo 'make test-all      also the slow tests (make test-slow): browser, Kueue, Gitea; netconfd with YANG=DIR NAC=DIR'
+	@echo 'make test-pods     builds the image and runs the chart in real Pods: on kind, or as root on a node of its own'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
 	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
 	@echo 'make faults        tests of docs/what-can-go-wrong.md and of the guarantees; lists the ids without one'
@@ -74,6 +75,9 @@ else
 	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test test-slow
 	@echo 'not run: the tests against netconfd and libyang. They need YANG=DIR NAC=DIR; see docs/howto/conformance.md'
 endif
+
+test-pods: .venv/.synced
+	@$(BIN)/python -m tools.pods
 
 check: .venv/.synced
 	@$(BIN)/ruff format --check --quiet . || { echo 'format: run .venv/bin/ruff format .'; exit 1; }

@@ -1,4 +1,4 @@
-"""A Git server on the loopback address: `git http-backend` behind TLS and basic authentication.
+"""A Git server, by default on the loopback address: `git http-backend` behind TLS and basic authentication.
 
 It serves the bare repositories in one directory and accepts pushes. Each request gets its own thread and backend
 process.
@@ -60,8 +60,8 @@ def build_git_environment(home: Path) -> dict[str, str]:
 class _Server(ThreadingHTTPServer):
     daemon_threads = True
 
-    def __init__(self, *, root: Path, login: GitLogin, context: ssl.SSLContext, port: int) -> None:
-        super().__init__(("127.0.0.1", port), _Handler)
+    def __init__(self, *, root: Path, login: GitLogin, context: ssl.SSLContext, address: tuple[str, int]) -> None:
+        super().__init__(address, _Handler)
         self.root = root
         self.login = login
         self.socket = context.wrap_socket(self.socket, server_side=True, do_handshake_on_connect=False)
@@ -159,28 +159,32 @@ class GitServer:
 
     root: Path
     login: GitLogin
+    host: str
     port: int
     _server: _Server
     _thread: threading.Thread
 
     @classmethod
-    def start(cls, root: Path, *, certificate: tuple[Path, Path], login: GitLogin, port: int = 0) -> "GitServer":
-        """Serve the repositories under `root` on 127.0.0.1.
+    def start(
+        cls, root: Path, *, certificate: tuple[Path, Path], login: GitLogin, port: int = 0, host: str = "127.0.0.1"
+    ) -> "GitServer":
+        """Serve the repositories under `root`.
 
         Args:
             root: directory of the bare repositories; created if missing.
-            certificate: certificate and key files for 127.0.0.1.
+            certificate: certificate and key files for `host`.
             login: the account that may fetch and push.
             port: 0 picks a free port.
+            host: the address to listen on.
         """
         root.mkdir(parents=True, exist_ok=True)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.minimum_version = ssl.TLSVersion.TLSv1_2
         context.load_cert_chain(*certificate)
-        server = _Server(root=root, login=login, context=context, port=port)
+        server = _Server(root=root, login=login, context=context, address=(host, port))
         thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.1}, daemon=True)
         thread.start()
-        return cls(root, login, server.server_address[1], server, thread)
+        return cls(root, login, host, server.server_address[1], server, thread)
 
     def create(self, name: str) -> str:
         """Create the bare repository `name.git` with the default branch `main`, and return its URL."""
@@ -193,7 +197,7 @@ class GitServer:
         return self.url(name)
 
     def url(self, name: str) -> str:
-        return f"https://127.0.0.1:{self.port}/{name}.git"
+        return f"https://{self.host}:{self.port}/{name}.git"
 
     def stop(self) -> None:
         self._server.shutdown()

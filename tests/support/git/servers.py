@@ -318,8 +318,16 @@ class SshGitServer:
     """An sshd for the current user. Repositories are addressed by absolute path."""
 
     def __init__(
-        self, directory: Path, *, host_key: SshKey, allowed: tuple[SshKey, ...], command: str = "", options: str = ""
+        self,
+        directory: Path,
+        *,
+        host_key: SshKey,
+        allowed: tuple[SshKey, ...],
+        command: str = "",
+        options: str = "",
+        host: str = "127.0.0.1",
     ) -> None:
+        self._host = host
         self.directory = directory
         self._options = options
         self.host_key = host_key
@@ -335,11 +343,11 @@ class SshGitServer:
         self._authorized.write_text("".join(f"{key.public}\n" for key in keys))
 
     def url(self, path: Path) -> str:
-        return f"ssh://{self.user}@127.0.0.1:{self.port}{path}"
+        return f"ssh://{self.user}@{self._host}:{self.port}{path}"
 
     @property
     def known_hosts(self) -> bytes:
-        return f"[127.0.0.1]:{self.port} {self.host_key.public}\n".encode()
+        return f"[{self._host}]:{self.port} {self.host_key.public}\n".encode()
 
     @property
     def _authorized(self) -> Path:
@@ -352,7 +360,7 @@ class SshGitServer:
         config = self.directory / "sshd_config"
         # SHLVL: bash reads no ~/.bashrc, which may run and print anything.
         config.write_text(
-            f"ListenAddress 127.0.0.1:{self.port}\nHostKey {self.host_key.path}\nPidFile none\nStrictModes no\n"
+            f"ListenAddress {self._host}:{self.port}\nHostKey {self.host_key.path}\nPidFile none\nStrictModes no\n"
             f"AuthorizedKeysFile {self._authorized}\nPasswordAuthentication no\nKbdInteractiveAuthentication no\n"
             "SetEnv SHLVL=2\nUsePAM no\nPermitRootLogin prohibit-password\nLogLevel ERROR\n"
             + (f"ForceCommand {self._command}\n" if self._command else "")
@@ -361,7 +369,7 @@ class SshGitServer:
         self._process = subprocess.Popen(
             [program, "-D", "-e", "-f", str(config)], stderr=subprocess.DEVNULL, start_new_session=True
         )
-        _wait_for_port(self.port, self._process)
+        _wait_for_port(self._host, self.port, self._process)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -371,11 +379,11 @@ class SshGitServer:
         # Sessions are processes of their own; they end when their client does, and all clients of a test have ended.
 
 
-def _wait_for_port(port: int, process: subprocess.Popen[bytes]) -> None:
+def _wait_for_port(host: str, port: int, process: subprocess.Popen[bytes]) -> None:
     tick = threading.Event()
     deadline = datetime.now(UTC) + timedelta(seconds=START_TIMEOUT_S)
     while datetime.now(UTC) < deadline and process.poll() is None:
-        with suppress(OSError), socket.create_connection(("127.0.0.1", port), timeout=1):
+        with suppress(OSError), socket.create_connection((host, port), timeout=1):
             return
         tick.wait(0.02)
     raise RuntimeError(f"sshd does not listen (exit code {process.poll()})")

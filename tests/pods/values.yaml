@@ -1,0 +1,2 @@
+# The values of the installation that the tests share. The namespaces named here are created first.
+tenants: []

@@ -1,0 +1,1 @@
+"""Run the image and the chart in real Pods: `make test-pods`."""
