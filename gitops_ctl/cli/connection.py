@@ -120,14 +120,14 @@ def kubeconfig_options(function: _FunctionT) -> _FunctionT:
     return function
 
 
-async def load_cluster_config(target: ClusterTarget) -> "ClusterConfig":
+async def load_cluster_config(target: ClusterTarget, *, with_credentials: bool = True) -> "ClusterConfig":
     """Load the user's kubeconfig without contacting the cluster. Exec plugins may run."""
     from gitops_ctl.kube.config import load_cluster  # noqa: PLC0415  imported by commands that need a cluster only
 
     kubeconfig, context = target.kubeconfig, target.context
     if not (kubeconfig or context) and (recorded := _find_checkout_cluster()):
         kubeconfig, context = recorded.require_kubeconfig(), recorded.context or None
-    return await load_cluster(kubeconfig, context=context, allow_exec=True)
+    return await load_cluster(kubeconfig, context=context, allow_exec=True, with_credentials=with_credentials)
 
 
 @asynccontextmanager

@@ -103,9 +103,16 @@ class ClusterConfig:
 
 
 async def load_cluster(
-    kubeconfig: Path | None, context: str | None = None, *, allow_exec: bool, clock: Clock | None = None
+    kubeconfig: Path | None,
+    context: str | None = None,
+    *,
+    allow_exec: bool,
+    clock: Clock | None = None,
+    with_credentials: bool = True,
 ) -> ClusterConfig:
     """Load the cluster settings in kubectl's order: `kubeconfig`, `KUBECONFIG`, `~/.kube/config`, in-cluster.
+
+    Without `with_credentials`, they only say where the cluster is and how to verify it.
 
     Raises:
         Refused: the kubeconfig is invalid or unsupported, or runs a program and `allow_exec` is False.
@@ -121,11 +128,12 @@ async def load_cluster(
                 "`gitops-ctl up` starts a local cluster and prints its `export KUBECONFIG=` line"
             )
             raise _unreachable_error(f"no kubeconfig at {names}", hint=hint)
-        return _load_in_cluster(clock or SystemClock())
+        config = _load_in_cluster(clock or SystemClock())
+        return config if with_credentials else replace(config, credentials=ClusterCredentials())
     try:
-        return await _load_user_config(
-            load_context_from_files(paths, context=context), allow_exec=allow_exec, clock=clock or SystemClock()
-        )
+        chosen = load_context_from_files(paths, context=context)
+        chosen = chosen if with_credentials else replace(chosen, user={})
+        return await _load_user_config(chosen, allow_exec=allow_exec, clock=clock or SystemClock())
     except Exception as error:
         raise _translate_error(error, source=names) from error
 

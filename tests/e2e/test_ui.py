@@ -1,12 +1,14 @@
 """The pages of `gitops-ctl ui` in Chromium, on the system of `gitops-ctl demo`. The last test changes that system."""
 
 import shlex
+import ssl
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from pathlib import Path
 from xml.sax.saxutils import escape
 
+import aiohttp
 import pytest
 import pytest_asyncio
 import yaml
@@ -20,8 +22,10 @@ from gitops_ctl.cli.demo.environment import DemoEnvironment
 from gitops_ctl.cli.demo.repository import NETWORK, PLATFORM, build_apply_rule
 from gitops_ctl.core.json_value import get_int, get_str
 from gitops_ctl.kube import resources
+from gitops_ctl.local.certificates import CertificateAuthority
 from gitops_ctl.local.cluster.control_plane import issue_kubeconfig
 from tests.support.ui.browser import Browser, open_browser
+from tests.support.ui.oidc import run_oidc_proxy
 from tests.support.ui.view import check_page, run_view
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(600), pytest.mark.asyncio(loop_scope="module")]
@@ -291,6 +295,72 @@ async def test_a_user_who_may_list_only_two_kinds_is_told_what_is_left_out(syste
     await browser.wait_until("!document.getElementById('stale').hidden")
     await browser.open("about:blank")
     await browser.take_console()
+
+
+async def issue_token(system: System, name: str, *kinds: resources.Resource) -> str:
+    rules = [{"apiGroups": [kind.gvk.group], "resources": [kind.plural], "verbs": ["list"]} for kind in kinds]
+    client, account = system.demo.client, resources.SERVICE_ACCOUNT.path("campus", name)
+    await client.create(resources.SERVICE_ACCOUNT.path("campus"), {"metadata": {"name": name}})
+    await system.demo.cluster.apply(build_grant(name, rules, to=ServiceAccountRef("campus", name), namespace="campus"))
+    return get_str(await client.create(f"{account}/token", {"spec": {}}), "status", "token")
+
+
+async def test_a_team_sees_what_each_token_may_read_and_never_what_the_kubeconfig_may(
+    system: System, tmp_path: Path
+) -> None:
+    demo, browser = system.demo, system.browser
+    devices, syncs = (
+        await issue_token(system, "noc", resources.DEVICE),
+        await issue_token(system, "platform", resources.SYNC),
+    )
+    authority = CertificateAuthority(tmp_path, "ca", clock=demo.client.clock)
+    certificate, key = authority.issue_server("view")
+    tls = ssl.create_default_context(cafile=authority.certificate_path)
+    options = ("--team", "-n", "campus", "--tls-cert", str(certificate), "--tls-key", str(key))
+    async with (
+        run_view(*options, kubeconfig=demo.cluster.kubeconfig, cwd=demo.git.checkout) as address,
+        aiohttp.ClientSession(connector=aiohttp.TCPConnector(ssl=tls)) as http,
+    ):
+
+        async def read(token: str, method: str = "GET") -> tuple[int, bool]:
+            headers = {"Authorization": f"Bearer {token}"} if token else {}
+            async with http.request(method, f"{address}devices", headers=headers) as response:
+                assert (response.status == 401) == ("WWW-Authenticate" in response.headers)
+                return response.status, "access-b1" in await response.text()
+
+        assert [await read(token) for token in (devices, syncs, "", "wrong")] == [
+            *((200, True), (200, False), (401, False), (401, False))
+        ]
+        assert await read(devices, "POST") == (405, False)
+        await demo.client.delete(resources.SERVICE_ACCOUNT.path("campus", "noc"))
+
+        async def is_revoked() -> bool:
+            return await read(devices) == (401, False)
+
+        await demo.wait_until("the token is revoked", is_revoked)
+        await browser.send_devtools("Security.setIgnoreCertificateErrors", ignore=True)
+        await browser.open(address.replace("://", f"://someone:{syncs}@"))
+        await browser.open(address)
+        await check_page(browser, "overview-team")
+        assert (await browser.read_texts(".scope"))[0].startswith("system:serviceaccount:campus:platform at ")
+        assert await browser.read_texts(".task .command code") == ["gitops-ctl diff campus -n campus"]
+        await browser.open("about:blank")
+    await browser.take_console()
+
+
+async def test_oauth2_proxy_signs_a_person_in_and_keeps_the_token_to_itself(system: System, tmp_path: Path) -> None:
+    token = await issue_token(system, "web-view", resources.DEVICE)
+    async with (
+        run_view("--team", "-n", "campus", kubeconfig=system.demo.cluster.kubeconfig, cwd=tmp_path) as view,
+        run_oidc_proxy(view, token=token) as address,
+        aiohttp.ClientSession(cookie_jar=aiohttp.CookieJar(unsafe=True)) as http,
+    ):
+        async with http.get(f"{address}devices", allow_redirects=False) as response:
+            assert (response.status, "/authorize?" in response.headers["Location"]) == (302, True)
+        async with http.get(f"{address}devices") as response:
+            page = await response.text()
+            assert (response.status, "access-b1" in page) == (200, True)
+            assert token not in f"{page}{[hop.headers for hop in (*response.history, response)]}"
 
 
 async def test_the_shown_command_clears_the_rejection_and_the_open_page_follows(system: System) -> None:

@@ -38,7 +38,7 @@ function warn(text) {
 
 async function refresh() {
   const next = await fetchPage();
-  if (!next) return warn("This page is out of date: gitops-ctl ui does not answer. After a restart, open its new address.");
+  if (!next) return warn("This page is out of date: gitops-ctl ui does not answer. Reload it; after a restart, open the address that it prints.");
   const hasChanged = next.getElementById("page").innerHTML !== shown;
   // Replacing the page would drop a selection or half-typed text.
   if (hasChanged && isInUse()) return warn("Updates are paused while you select or type.");

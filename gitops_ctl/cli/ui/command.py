@@ -1,7 +1,9 @@
 """The command line of `gitops-ctl ui`."""
 
 import asyncio
+import ipaddress
 import secrets
+import ssl
 from dataclasses import replace
 from pathlib import Path
 
@@ -12,11 +14,24 @@ from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, l
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.cli.output import echo
 from gitops_ctl.cli.ui.reader import ViewOptions
-from gitops_ctl.cli.ui.server import serve_view
+from gitops_ctl.cli.ui.server import ListenAddress, serve_team_view, serve_view
+from gitops_ctl.cli.ui.team import TeamSessions
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.local.ports import LOOPBACK
+
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 
 
 @click.command()
-@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Port on 127.0.0.1. Default: a free one.")
+@click.option("--port", type=click.IntRange(0, 65535), default=0, help="Port. Default: a free one.")
+@click.option(
+    "--team", is_flag=True, help="Serve everyone who has a token of the cluster, each with their permissions."
+)
+@click.option("--listen", metavar="ADDRESS", default=LOOPBACK, help="With --team: the IP address to listen on.")
+@click.option("--tls-cert", type=_FILE, help="With --team: the certificate chain, in PEM. Required beyond loopback.")
+@click.option("--tls-key", type=_FILE, help="Its private key, unless that is in the same file.")
 @click.option(
     "-C",
     "directories",
@@ -30,26 +45,68 @@ from gitops_ctl.cli.ui.server import serve_view
     help="Impersonate the Sync's ServiceAccount in diffs, which requires permission to do so.",
 )
 @cluster_options
-def ui(
+def ui(  # noqa: PLR0913 - one per option
     *,
     port: int,
+    team: bool,
+    listen: str,
+    tls_cert: Path | None,
+    tls_key: Path | None,
     directories: tuple[Path, ...],
     as_sync: bool,
     kubeconfig: Path | None,
     context: str | None,
     namespace: str,
 ) -> None:
-    """Serve a live, read-only web view on this machine, until Ctrl-C.
+    """Serve a live, read-only web view, until Ctrl-C.
 
     It reads the cluster with your permissions and changes nothing. The address that it prints contains a secret token:
     anyone on this machine who has it sees what you see.
+
+    With --team it uses none of your credentials. Each person signs in with a token of the cluster, or an OIDC proxy
+    sends one.
     """
+    if not team and (listen != LOOPBACK or tls_cert or tls_key):
+        raise click.UsageError("--listen, --tls-cert and --tls-key need --team: this view has your permissions")
     for directory in directories:
         with open_checkout(directory):
             pass  # a wrong directory is an error now, not a notice on some page
     register_domains()
     options = ViewOptions(ClusterTarget(kubeconfig, context, namespace), directories or (Path(),), as_sync)
-    run_async(_serve(options, port=port))
+    if team:
+        run_async(_serve_team(options, _build_address(listen, port, certificate=tls_cert, key=tls_key)))
+    else:
+        run_async(_serve(options, port=port))
+
+
+def _build_address(host: str, port: int, *, certificate: Path | None, key: Path | None) -> ListenAddress:
+    try:
+        is_loopback = ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        raise click.UsageError(f"--listen needs an IP address such as 0.0.0.0, and no port: {host!r}") from None
+    if certificate is None:
+        if key or not is_loopback:
+            raise click.UsageError("--tls-cert is missing: without it, people's tokens would travel in clear text")
+        return ListenAddress(host, port)
+    tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+    try:
+        tls.load_cert_chain(certificate, key, password="")
+    except OSError as error:
+        hint = "pass a PEM certificate with --tls-cert, and its key, readable and without a passphrase, with --tls-key"
+        raise Refused(
+            "cannot load the certificate", code=ErrorCode.USAGE, subject=str(certificate), hint=hint
+        ) from error
+    return ListenAddress(host, port, tls)
+
+
+async def _serve_team(options: ViewOptions, address: ListenAddress) -> None:
+    cluster = await load_cluster_config(options.target, with_credentials=False)
+    # The commands on a page run on other people's machines, where this kubeconfig does not exist.
+    options = replace(options, target=ClusterTarget(None, None, options.target.namespace), server=cluster.host)
+    async with serve_team_view(TeamSessions(cluster, options, clock=SystemClock()), address) as url:
+        echo(url)
+        echo("Sign in with a token of the cluster as the password. Press Ctrl-C to stop.", err=True)
+        await asyncio.Event().wait()
 
 
 async def _serve(options: ViewOptions, *, port: int) -> None:

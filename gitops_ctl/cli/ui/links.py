@@ -30,14 +30,14 @@ def list_sections(snapshot: Snapshot | None) -> list[str]:
 
 @dataclass(frozen=True, slots=True)
 class Links:
-    """Builds addresses below the secret first segment. They are markup, so that redaction leaves them whole."""
+    """Builds addresses below `prefix`, which may be secret. They are markup, so that redaction leaves them whole."""
 
-    token: str
+    prefix: str
 
     def format_path(self, *segments: str, **query: object) -> Markup:
         path = "/".join(quote(segment, safe="") for segment in segments)
         options = urlencode({name: value for name, value in query.items() if value})
-        return escape(f"/{self.token}/{path}{'?' if options else ''}{options}")
+        return escape(f"{self.prefix}/{path}{'?' if options else ''}{options}")
 
     def format_query(self, **query: object) -> Markup:
         """Return the address of the current page with another query."""

@@ -34,12 +34,13 @@ FRESH_S: Final = 2.0
 
 @dataclass(frozen=True, slots=True)
 class ViewOptions:
-    """Options of `ui`. `directories` are the checkouts, `as_sync` is that of `diff`, and `server` is for display."""
+    """Options of `ui`. `directories` are the checkouts and `as_sync` is that of `diff`; the others are for display."""
 
     target: ClusterTarget
     directories: tuple[Path, ...] = ()
     as_sync: bool = False
     server: str = ""
+    user: str = ""
 
     @property
     def cluster_options(self) -> tuple[str, ...]:

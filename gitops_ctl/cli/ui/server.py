@@ -1,17 +1,21 @@
 """The web server of `gitops-ctl ui`.
 
-It answers with the user's cluster credentials, so only that user's browser may reach it (ADR 0039):
+A private view answers with the user's cluster credentials, so only that user's browser may reach it (ADR 0039):
 
 - It listens on loopback, which keeps other machines out.
 - Every path starts with a random token, which keeps other local users out.
 - It answers only to a loopback name in `Host`, which defeats DNS rebinding.
+
+A team's view needs none of that: it has no credentials but those of each request.
 """
 
 import asyncio
 import hmac
 import os
+import ssl
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import asynccontextmanager, closing
+from contextlib import aclosing, asynccontextmanager, closing
+from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
@@ -23,6 +27,7 @@ from gitops_ctl.cli.ui.links import Links, list_sections
 from gitops_ctl.cli.ui.page_request import PageRequest, Values
 from gitops_ctl.cli.ui.pages import PAGES, Page
 from gitops_ctl.cli.ui.reader import ClusterState, ViewOptions, ViewReader
+from gitops_ctl.cli.ui.team import TeamSessions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused, TransientError, Unavailable
 from gitops_ctl.kube.client import KubeClient
@@ -45,12 +50,27 @@ _HEADERS: Final = {
     "Cross-Origin-Resource-Policy": "same-origin",
 }
 
+_READER: Final = web.RequestKey("reader", ViewReader)
+
 _Handler = Callable[[web.Request], Awaitable[web.StreamResponse]]
+_Authenticator = Callable[[web.Request], Awaitable[ViewReader]]
+
+
+@dataclass(frozen=True, slots=True)
+class ListenAddress:
+    """Where a view listens. Port 0 means any free one."""
+
+    host: str = LOOPBACK
+    port: int = 0
+    tls: ssl.SSLContext | None = None
+
+    def format_url(self, port: int) -> str:
+        return f"{'https' if self.tls else 'http'}://{f'[{self.host}]' if ':' in self.host else self.host}:{port}"
 
 
 @asynccontextmanager
 async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, token: str) -> AsyncIterator[str]:
-    """Serve the view, and yield its address. Port 0 means any free one.
+    """Serve a private view, and yield its address. Port 0 means any free one.
 
     Raises:
         Refused: USAGE, the port cannot be used.
@@ -58,44 +78,63 @@ async def serve_view(client: KubeClient, options: ViewOptions, *, port: int, tok
     """
     with closing(ViewReader(client, options)) as reader:
         await _read_state(reader)
-        runner = web.AppRunner(_build_application(reader, token), access_log=None, shutdown_timeout=1.0)
-        await runner.setup()
-        try:
-            await _listen(runner, port)
-            yield f"http://{LOOPBACK}:{runner.addresses[0][1]}/{token}/"
-        finally:
-            await runner.cleanup()
+        application = _build_application(partial(_authorize, reader, token), prefix=f"/{token}")
+        application.router.add_get(f"/{token}", partial(_redirect, f"/{token}/"))
+        async with _run(application, ListenAddress(port=port)) as url:
+            yield f"{url}/{token}/"
 
 
-async def _listen(runner: web.AppRunner, port: int) -> None:
+@asynccontextmanager
+async def serve_team_view(sessions: TeamSessions, address: ListenAddress) -> AsyncIterator[str]:
+    """Serve a view to whoever has a token of the cluster, and yield its address.
+
+    Raises:
+        Refused: USAGE, the address cannot be used.
+    """
+    async with aclosing(sessions), _run(_build_application(sessions.authenticate, prefix=""), address) as url:
+        yield f"{url}/"
+
+
+@asynccontextmanager
+async def _run(application: web.Application, address: ListenAddress) -> AsyncIterator[str]:
+    # An identity provider puts a person's groups into the token, and a proxy forwards its cookies.
+    runner = web.AppRunner(application, access_log=None, shutdown_timeout=1.0, max_field_size=65536)
+    await runner.setup()
     try:
-        await web.TCPSite(runner, LOOPBACK, port).start()
+        await _listen(runner, address)
+        yield address.format_url(runner.addresses[0][1])
+    finally:
+        await runner.cleanup()
+
+
+async def _listen(runner: web.AppRunner, address: ListenAddress) -> None:
+    try:
+        await web.TCPSite(runner, address.host, address.port, ssl_context=address.tls).start()
     except OSError as error:
         raise Refused(
             f"cannot listen on the port: {os.strerror(error.errno or 0)}",
             code=ErrorCode.USAGE,
-            subject=f"{LOOPBACK}:{port}",
+            subject=address.format_url(address.port),
             hint="choose another --port, or omit it to get a free one",
         ) from error
 
 
-def _build_application(reader: ViewReader, token: str) -> web.Application:
+def _build_application(authenticate: _Authenticator, *, prefix: str) -> web.Application:
     @web.middleware
     async def guard(request: web.Request, handler: _Handler) -> web.StreamResponse:
-        _authorize(request, token)
+        request[_READER] = await authenticate(request)
         return await handler(request)
 
     application = web.Application(middlewares=[guard])
     application.on_response_prepare.append(_add_headers)
     for page in PAGES:
-        application.router.add_get(f"/{token}{page.path}", partial(_serve_page, reader, Links(token), page))
-    application.router.add_get(f"/{token}", partial(_redirect, f"/{token}/"))
+        application.router.add_get(f"{prefix}{page.path}", partial(_serve_page, Links(prefix), page))
     for name in _ASSETS:
-        application.router.add_get(f"/{token}/{name}", partial(_serve_asset, name))
+        application.router.add_get(f"{prefix}/{name}", partial(_serve_asset, name))
     return application
 
 
-def _authorize(request: web.Request, token: str) -> None:
+async def _authorize(reader: ViewReader, token: str, request: web.Request) -> ViewReader:
     host = request.headers.get("Host", "").lower()
     name, _, port = host.rpartition(":")
     if (name if port.isdecimal() else host) not in _HOST_NAMES:
@@ -103,6 +142,7 @@ def _authorize(request: web.Request, token: str) -> None:
     given = request.raw_path.removeprefix("/").partition("/")[0]
     if not hmac.compare_digest(given.encode(errors="replace"), token.encode()):
         raise web.HTTPForbidden(text="Open the address that `gitops-ctl ui` printed. It changes with each start.\n")
+    return reader
 
 
 async def _add_headers(_request: web.Request, response: web.StreamResponse) -> None:
@@ -125,8 +165,9 @@ async def _read_state(reader: ViewReader) -> ClusterState:
         raise Unavailable(f"the API server did not answer within {STATE_DEADLINE_S:g} s") from None
 
 
-async def _serve_page(reader: ViewReader, links: Links, page: Page, request: web.Request) -> web.Response:
+async def _serve_page(links: Links, page: Page, request: web.Request) -> web.Response:
     """Render a page. An error is a page too, which keeps reloading, so the view recovers by itself."""
+    reader = request[_READER]
     key = (request.match_info.get("namespace", ""), request.match_info.get("name", ""))
     state: ClusterState | None = None
     template, status = page.template, 200

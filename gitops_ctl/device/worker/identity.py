@@ -10,8 +10,8 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.reviews import fetch_user_info
 
-_REVIEWS: Final = "/apis/authentication.k8s.io/v1/selfsubjectreviews"
 _POD_EXTRA_PREFIX: Final = "authentication.kubernetes.io/pod-"
 
 
@@ -37,8 +37,7 @@ async def fetch_identity(client: KubeClient) -> WorkerIdentity:
         TokenWithoutPod: the token is not bound to a Pod.
         GitopsError: the request failed.
     """
-    review: JsonObject = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}
-    user = get_object(await client.create(_REVIEWS, review), "status", "userInfo")
+    user = await fetch_user_info(client)
     identity = WorkerIdentity(get_str(user, "username"), _get_pod_extra(user, "name"), _get_pod_extra(user, "uid"))
     if not identity.pod_name or not identity.pod_uid:
         raise TokenWithoutPod(f"the token of {identity.username or 'this worker'} is not bound to a Pod")
