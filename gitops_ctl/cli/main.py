@@ -39,6 +39,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "consent": ("gitops_ctl.cli.commands.consent:consent", "Agree to a risky change that waits, for you to sign."),
     "demo": ("gitops_ctl.cli.demo.command:demo", "Run a demo on this machine."),
     "diff": ("gitops_ctl.cli.commands.diff:diff", "Show what a checkout would change in the cluster."),
+    "doctor": ("gitops_ctl.cli.doctor.command:doctor", "Check an installation, and name the fix of each problem."),
     "down": ("gitops_ctl.cli.commands.up:down", "Stop the local system that `up` started."),
     "events": (
         "gitops_ctl.cli.commands.events:events",
@@ -94,7 +95,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     ),
     "suspend": ("gitops_ctl.cli.commands.control:suspend", "Suspend a GitSource or Sync."),
     "trust": ("gitops_ctl.cli.commands.trust:trust", "Add people, keys and rules; show and test the trust policy."),
-    "ui": ("gitops_ctl.cli.ui.command:ui", "Serve a live, read-only web view on this machine."),
+    "ui": ("gitops_ctl.cli.ui.command:ui", "Serve a live, read-only web view, to you or to a team."),
     "up": ("gitops_ctl.cli.commands.up:up", "Run the controller on this machine, without a cluster."),
     "verify": (
         "gitops_ctl.cli.commands.verify:verify",
@@ -111,7 +112,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
 SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Get started": ("demo", "lab", "onboard", "up", "down"),
     "Change switches": ("commit", "follow", "nac", "check", "secret", "consent"),
-    "See what happens": ("status", "ui", "explain", "events", "report"),
+    "See what happens": ("status", "doctor", "ui", "explain", "events", "report"),
     "Decide who may change what": ("trust", "verify", "recover"),
     "Upgrade switch software": ("plan", "approve", "rollout"),
     "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni"),

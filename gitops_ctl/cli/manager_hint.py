@@ -36,17 +36,21 @@ def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject]
         if any(get_str(item, "ready") == "Unknown" and not get_str(item, "reason") for item in summaries):
             return f"note: some objects have no status yet. If this persists, no manager is running; {_REMEDY}"
         return ""
+    absence = describe_manager_absence(lease, now=now)
+    return f"warning: {absence}, so this status may be out of date; {_REMEDY}" if absence else ""
+
+
+def describe_manager_absence(lease: JsonObject, *, now: datetime) -> str:
+    """Say that no manager holds the Lease, or return an empty string."""
     if not get_str(lease, "spec", "holderIdentity"):
-        return f"warning: no manager is running, so this status may be out of date; {_REMEDY}"
+        return "no manager is running"
     try:
         renewed = from_rfc3339(get_str(lease, "spec", "renewTime"))
     except ValueError:
         return ""
     if (now - renewed).total_seconds() <= get_int(lease, "spec", "leaseDurationSeconds") + _CLOCK_SKEW_S:
         return ""
-    return (
-        f"warning: the manager was last running at {to_rfc3339(renewed)}, so this status may be out of date; {_REMEDY}"
-    )
+    return f"the manager was last running at {to_rfc3339(renewed)}"
 
 
 def build_worker_hint(target: ClusterTarget) -> str:

@@ -5,6 +5,8 @@ from importlib.resources import files
 
 import msgspec
 
+from gitops_ctl.core.codes import ErrorCode
+
 
 class ReasonMeaning(msgspec.Struct, frozen=True):
     """One row of the manual.
@@ -30,3 +32,9 @@ def load_meanings() -> dict[str, list[ReasonMeaning]]:
         for word in row.words:
             meanings[word].append(row)
     return dict(meanings)
+
+
+def find_action(reason: str, *, kind: str) -> str:
+    """Return what to do about a reason of this kind of object, or an empty string."""
+    actions = [item.action for item in load_meanings().get(reason, ()) if kind in item.where]
+    return next(iter([*actions, *(code.fix for code in ErrorCode if code.reason == reason)]), "")

@@ -30,7 +30,7 @@ async def read_secret_values(reader: SecretReader, refs: Sequence[ConfigSecretRe
                 message = f"Secret {ref.name} cannot be read yet; the manager gives access once Git declares this spec"
                 secrets[ref.name] = build_blocker("SecretForbidden", message)
         secret = secrets[ref.name]
-        value = secret if isinstance(secret, PlanBlocker) else _extract_value(secret, ref)
+        value = secret if isinstance(secret, PlanBlocker) else extract_value(secret, ref)
         if isinstance(value, str):
             values[ref.pointer] = value
         else:
@@ -38,7 +38,9 @@ async def read_secret_values(reader: SecretReader, refs: Sequence[ConfigSecretRe
     return SecretValues(values, unread)
 
 
-def _extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str | PlanBlocker:
+def extract_value(secret: ObservedSecret | None, ref: ConfigSecretRef) -> str | PlanBlocker:
+    """Return the value that `ref` names, or why it is unusable."""
+
     def block(reason: str, problem: str) -> PlanBlocker:
         return build_blocker(reason, f"{ref.pointer}: Secret {ref.name} {problem}")
 

@@ -1,0 +1,1 @@
+"""`gitops-ctl doctor`: check an installation, and name each fix."""

@@ -1,0 +1,113 @@
+"""Checks that each device and controller has a worker, and that the worker has what it needs. No device is contacted."""
+
+from collections.abc import AsyncIterator
+from typing import Final
+
+from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
+from gitops_ctl.cli.doctor.model import Finding, Installation, format_subject
+from gitops_ctl.cli.doctor.product import check_deployment
+from gitops_ctl.core.errors import Refused, TerminalError
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.device.credentials import parse_device_endpoint
+from gitops_ctl.device.worker.secret_reader import ObservedSecret, SecretReader
+from gitops_ctl.fleet.jump_host import get_jump_secret, list_secret_names
+from gitops_ctl.iosxe.worker.secret_refs import extract_value
+from gitops_ctl.kube import resources
+from gitops_ctl.managed_topology.options import ManagedTopologyOptions
+from gitops_ctl.managed_topology.workers.plan import OWNED, PLANE_LABEL, Plane
+from gitops_ctl.network.names import WORKER_SELECTOR, build_worker_name
+from gitops_ctl.rollout.ledger.bootstrap import parse_policy_record
+
+_DEVICE_WORKERS: Final = ",".join(f"{key}={value}" for key, value in OWNED.items())
+
+
+async def check_workers(installation: Installation) -> AsyncIterator[Finding]:
+    """Check that the workers exist and run, with their fleet policy and their volumes."""
+    device_workers = await installation.list_objects(resources.DEPLOYMENT, labels=_DEVICE_WORKERS)
+    controller_workers = await installation.list_objects(resources.DEPLOYMENT, labels=WORKER_SELECTOR)
+    namespaces = {_get_namespace(device) for device in await installation.list_objects(resources.DEVICE)}
+    served = {
+        _get_namespace(worker)
+        for worker in device_workers
+        if get_str(worker, "metadata", "labels", PLANE_LABEL) == Plane.NETWORK
+    }
+    if namespaces and (finding := await _check_fleet_policy(installation)):
+        yield finding
+    for namespace in sorted(namespaces - served):
+        fix = installation.choose_fix(
+            cluster=f"set `managedTopology.enabled`, and list {namespace} in `managedTopology.namespaces`",
+            embedded=f"start the system with `--devices {namespace}`",
+        )
+        yield Finding(f"Namespace/{namespace}", "it has devices but no worker, so none is compared or written", fix)
+    running = {(_get_namespace(worker), get_str(worker, "metadata", "name")) for worker in controller_workers}
+    for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
+        namespace = _get_namespace(controller)
+        if (namespace, build_worker_name(get_str(controller, "metadata", "name"))) not in running:
+            fix = installation.choose_fix(
+                cluster=f"list {namespace} in `networkControllers.namespaces`",
+                embedded=f"start the system with `--controllers {namespace}`",
+            )
+            yield Finding(format_subject(controller), "it has no worker", f"{fix}; if it is, read `gitops-ctl status`")
+    # The Pods of the embedded system only stand for processes, which another check covers.
+    if installation.deployment:
+        for claim in await installation.list_objects(resources.PERSISTENT_VOLUME_CLAIM, labels=_DEVICE_WORKERS):
+            if get_str(claim, "status", "phase") != "Bound":
+                fix = (
+                    "make a StorageClass the default; or name one in `managedTopology.options.worker-storage-class`, "
+                    "and delete the claim if it was never bound"
+                )
+                yield Finding(format_subject(claim), "the worker's journal has no volume", fix)
+        for worker in (*device_workers, *controller_workers):
+            async for finding in check_deployment(installation, worker):
+                yield finding
+
+
+async def _check_fleet_policy(installation: Installation) -> Finding | None:
+    containers = get_objects(installation.deployment or EMPTY, "spec", "template", "spec", "containers")
+    options = dict(str(word).partition("=")[::2] for container in containers for word in get_list(container, "args"))
+    namespace, name = installation.system_namespace, options.get("--fleet-policy", ManagedTopologyOptions().policy)
+    subject = f"ConfigMap/{namespace}/{name}"
+    policy = await installation.client.find(resources.CONFIG_MAP.path(namespace, name))
+    if policy is None:
+        fix = installation.choose_fix(
+            cluster="set `managedTopology.createFleetPolicy`", embedded="start the system with `--devices NAMESPACE`"
+        )
+        return Finding(subject, "there is no fleet policy, so nothing is written", f"{fix}, or commit your own")
+    try:
+        parse_policy_record(policy)
+    except Refused as error:
+        return Finding(subject, f"{error.subject}: {error.message}", error.hint)
+    return None
+
+
+async def check_secrets(installation: Installation) -> AsyncIterator[Finding]:
+    """Parse the Secrets as the worker does. No message has a value."""
+    known: dict[tuple[str, str], ObservedSecret | None] = {}
+
+    async def read(obj: JsonObject, name: str) -> ObservedSecret | None:
+        key = _get_namespace(obj), name
+        if key not in known:
+            known[key] = await SecretReader(installation.client, namespace=key[0]).read(name)
+        return known[key]
+
+    for device in await installation.list_objects(resources.DEVICE):
+        spec = get_object(device, "spec")
+        secrets = {name: await read(device, name) for name in list_secret_names(spec)}
+        data = {name: secret.data for name, secret in secrets.items() if secret}
+        if missing := sorted(secrets.keys() - data.keys()):
+            fix = "run `gitops-ctl onboard` for it again, restore a backup, or see docs/howto/device-access.md"
+            yield Finding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
+        elif (login := get_str(spec, "credentialSecretRef", "name")) in data:
+            try:
+                name = get_str(device, "metadata", "name")
+                parse_device_endpoint(spec, data[login], data.get(get_jump_secret(spec), {}), name=name)
+            except TerminalError as error:
+                yield Finding.from_error(error, format_subject(device))
+    for config in await installation.list_objects(resources.IOSXE_CONFIG):
+        for ref in map(ConfigSecretRef.model_validate, get_objects(config, "spec", "secretRefs")):
+            if not isinstance(blocker := extract_value(await read(config, ref.name), ref), str):
+                yield Finding(format_subject(config), blocker.message, f"run `gitops-ctl secret {ref.key}`")
+
+
+def _get_namespace(obj: JsonObject) -> str:
+    return get_str(obj, "metadata", "namespace")

@@ -1,0 +1,66 @@
+"""What a check of `doctor` gets, and what it finds."""
+
+import enum
+from dataclasses import dataclass
+from typing import Self
+
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.errors import KindNotServed
+from gitops_ctl.kube.resources import Resource
+
+
+class CheckOutcome(enum.StrEnum):
+    """From best to worst."""
+
+    OK = "OK"
+    WARNING = "Warning"
+    UNCHECKED = "Unchecked"
+    PROBLEM = "Problem"
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """One thing that is wrong with `subject`, and what to do about it."""
+
+    subject: str
+    message: str
+    fix: str
+    outcome: CheckOutcome = CheckOutcome.PROBLEM
+
+    @classmethod
+    def from_error(cls, error: GitopsError, subject: str = "") -> Self:
+        return cls(subject or error.subject, error.message, error.hint)
+
+
+@dataclass(frozen=True, slots=True)
+class Installation:
+    """The installation that is checked.
+
+    Attributes:
+        namespace: that of the sources and devices to check; empty for all.
+        system_namespace: that of the manager.
+        deployment: that of the manager. The embedded system has none, because it runs the manager as a process.
+    """
+
+    client: KubeClient
+    namespace: str
+    system_namespace: str
+    deployment: JsonObject | None
+
+    async def list_objects(self, resource: Resource, *, labels: str | None = None) -> list[JsonObject]:
+        """List a kind in `namespace`. A missing CRD is the finding of another check."""
+        try:
+            return list((await self.client.list_all(resource.path(self.namespace), label_selector=labels)).items)
+        except KindNotServed:
+            return []
+
+    def choose_fix(self, *, cluster: str, embedded: str) -> str:
+        return cluster if self.deployment else embedded
+
+
+def format_subject(obj: JsonObject) -> str:
+    """Return Kind/namespace/name."""
+    parts = get_str(obj, "kind"), get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")
+    return "/".join(filter(None, parts))

@@ -1,0 +1,61 @@
+"""Checks that the manager can read each repository, and can act as the account of each Sync."""
+
+from collections.abc import AsyncIterator
+
+from gitops_ctl.bootstrap.install import ADMISSION
+from gitops_ctl.cli.doctor.model import CheckOutcome, Finding, Installation, format_subject
+from gitops_ctl.cli.kinds import get_ready_condition
+from gitops_ctl.cli.reasons.catalog import find_action
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.kube import resources
+from gitops_ctl.kube.reviews import is_allowed
+from gitops_ctl.local.manager import MANAGER_ACCOUNT
+
+_ACCOUNT_LISTS = ("syncAccounts", "tenantAccounts", "inheritedAccounts")
+
+
+async def check_sources(installation: Installation) -> AsyncIterator[Finding]:
+    """Check that each repository is fetched and accepted."""
+    sources = await installation.list_objects(resources.GIT_SOURCE)
+    if not sources:
+        fix = "run `gitops-ctl onboard` for switches, or `gitops-ctl bootstrap` for a repository"
+        yield Finding("", "no repository is followed yet", fix, CheckOutcome.WARNING)
+    for source in sources:
+        if finding := _explain_readiness(source):
+            yield finding
+
+
+async def check_syncs(installation: Installation) -> AsyncIterator[Finding]:
+    """Check the ServiceAccount of each Sync, and then its result."""
+    client = installation.client
+    admission = await client.find(resources.CONFIG_MAP.path(installation.system_namespace, ADMISSION)) or EMPTY
+    listed = {line for key in _ACCOUNT_LISTS for line in get_str(admission, "data", key).splitlines()}
+    manager = f"system:serviceaccount:{installation.system_namespace}:{MANAGER_ACCOUNT}"
+    for sync in await installation.list_objects(resources.SYNC):
+        subject = format_subject(sync)
+        namespace, account = get_str(sync, "metadata", "namespace"), get_str(sync, "spec", "serviceAccountName")
+        action = {"namespace": namespace, "verb": "impersonate", "resource": "serviceaccounts", "name": account}
+        bootstrap = f"run `gitops-ctl bootstrap` for it with `-n {namespace} --service-account {account}`"
+        fix = installation.choose_fix(
+            cluster=f"list it under `tenants` in the chart, or {bootstrap}", embedded=bootstrap
+        )
+        is_local = not get_str(sync, "spec", "kubeConfigSecretRef", "name")
+        if is_local and not await is_allowed(client, user=manager, action=action):
+            yield Finding(subject, f"the manager may not act as its ServiceAccount {account}", fix)
+        elif is_local and admission and f"system:serviceaccount:{namespace}:{account}" not in listed:
+            yield Finding(subject, f"the admission policies do not know its ServiceAccount {account}", fix)
+        elif finding := _explain_readiness(sync):
+            yield finding
+
+
+def _explain_readiness(obj: JsonObject) -> Finding | None:
+    ready = get_ready_condition(obj)
+    if get_str(ready, "status") == "True":
+        return None
+    reason = get_str(ready, "reason")
+    if get_str(ready, "status") != "False":
+        message = f"it has no result yet ({reason or 'no status'})"
+        return Finding(format_subject(obj), message, "wait, and check again", CheckOutcome.UNCHECKED)
+    fix = find_action(reason, kind=get_str(obj, "kind")) or "read `gitops-ctl status`"
+    outcome = CheckOutcome.WARNING if reason == "Suspended" else CheckOutcome.PROBLEM
+    return Finding(format_subject(obj), f"{reason}: {get_str(ready, 'message')}", fix, outcome)
