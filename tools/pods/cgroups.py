@@ -10,6 +10,8 @@ from pathlib import Path
 MOUNT = Path("/sys/fs/cgroup")
 _REQUIRED = {"cpu", "cpuacct", "cpuset", "memory", "devices", "freezer", "pids"}
 _REMOVAL_TIMEOUT_S = 120
+# As much as eight processes. By default, the whole node would get no more CPU than one busy test.
+_CPU_SHARES = 8 * 1024
 
 
 def find_own_groups() -> dict[str, Path]:
@@ -34,6 +36,8 @@ def create_groups(name: str) -> Iterator[list[Path]]:
             for setting in ("cpuset.cpus", "cpuset.mems"):  # empty in a new group, which then accepts no process
                 if (group / setting).exists():
                     (group / setting).write_text((group.parent / setting).read_text())
+            if (group / "cpu.shares").exists():
+                (group / "cpu.shares").write_text(str(_CPU_SHARES))
         yield groups
     finally:
         deadline = time.monotonic() + _REMOVAL_TIMEOUT_S
