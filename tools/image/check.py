@@ -45,9 +45,10 @@ def check_imports(package: Path) -> None:
                         import_module(f"{name}.{member}")
 
 
-def check_files_of_source() -> None:
-    """Use each function that needs a source file, and not only its bytecode."""
-    assert render_files()
+def check_files_of_source(package: Path) -> None:
+    """Use each function that needs a source file or a docstring, and not only bytecode."""
+    for name, content in render_files().items():
+        assert content == (package / "manifests" / name).read_text(encoding="utf-8"), name
     subprocess.run(build_child_argv((sys.executable, "-c", "")), check=True)
 
 
@@ -105,7 +106,7 @@ def check_command_line(examples: Path, directory: Path) -> None:
 def main() -> None:
     package = Path(gitops_ctl.__file__).parent
     check_imports(_SOURCE)
-    check_files_of_source()
+    check_files_of_source(package)
     check_chat_services()
     check_progress_bar()
     with tempfile.TemporaryDirectory() as name:

@@ -2,6 +2,7 @@
 
 import ast
 import marshal
+import os
 import shutil
 import struct
 import sys
@@ -22,13 +23,14 @@ UNUSED = (
     "lxml/objectify.*",
     "lxml/isoschematron",
     # Only for highlighting and Markdown on a terminal, of which the progress bars use neither.
-    "pygments",
-    "markdown_it",
-    "mdurl",
-    "invoke",  # for `Match exec` in an SSH configuration, which the product does not read
+    "pygments*",
+    "markdown_it*",
+    "mdurl*",
+    "invoke*",  # for `Match exec` in an SSH configuration, which the product does not read
     "cffi",  # with pycparser, for building extensions; built ones need only _cffi_backend
-    "pycparser",
+    "pycparser*",
     "apprise/i18n",  # translated labels for forms
+    "apprise/assets/**/*.ico",  # for the desktop of Windows
     "*/tests",
     "*.dist-info/RECORD",  # no longer true
     "**/*.pyi",
@@ -42,6 +44,7 @@ WITH_SOURCE = (
     "certifi",  # MPL
     "paramiko",  # LGPL
 )
+WITH_DOCSTRINGS = ("gitops_ctl/api", "gitops_ctl/cli")  # descriptions in schemas, and help texts
 WITH_EMPTY_SOURCE = ("apprise",)  # finds its services by the names of their source files
 
 _UNCHECKED_HEADER = MAGIC_NUMBER + struct.pack("<I8x", 1)
@@ -102,8 +105,7 @@ def compile_modules(packages: Path) -> None:
         shutil.rmtree(cache)
     for source in list(packages.rglob("*.py")):
         name = source.relative_to(packages)
-        # The docstrings of the product are its help texts.
-        bytecode = compile_source(source, keeps_docstrings=name.is_relative_to("gitops_ctl"))
+        bytecode = compile_source(source, keeps_docstrings=any(map(name.is_relative_to, WITH_DOCSTRINGS)))
         is_kept, is_emptied = (any(map(name.is_relative_to, paths)) for paths in (WITH_SOURCE, WITH_EMPTY_SOURCE))
         target = Path(cache_from_source(source)) if is_kept or is_emptied else source.with_suffix(".pyc")
         target.parent.mkdir(exist_ok=True)
@@ -112,6 +114,15 @@ def compile_modules(packages: Path) -> None:
             source.unlink()
         if is_emptied:
             source.touch()
+
+
+def link_duplicates(directory: Path) -> None:
+    """Replace each file that equals an earlier one with a link to it."""
+    first: dict[bytes, Path] = {}
+    for path in sorted(path for path in directory.rglob("*") if path.is_file()):
+        if (original := first.setdefault(path.read_bytes(), path)) != path:
+            path.unlink()
+            path.symlink_to(os.path.relpath(original, path.parent))
 
 
 def main() -> None:
@@ -125,6 +136,7 @@ def main() -> None:
         path.write_bytes(content)
         path.chmod(mode)
     compile_modules(packages)
+    link_duplicates(packages / "tzdata")  # many time zones have several names
 
 
 if __name__ == "__main__":

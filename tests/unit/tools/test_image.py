@@ -67,8 +67,8 @@ def test_a_program_with_debug_data_between_its_segments_gets_smaller_and_still_r
     assert subprocess.check_output([stripped, "version"]) == subprocess.check_output([original, "version"])
 
 
-def test_modules_load_from_bytecode_and_only_the_product_keeps_its_docstrings(tmp_path: Path) -> None:
-    names = ("gitops_ctl/cli.py", "gitops_ctl/api/kinds.py", "apprise/service.py", "library/part.py")
+def test_modules_load_from_bytecode_and_only_help_texts_and_descriptions_stay(tmp_path: Path) -> None:
+    names = ("gitops_ctl/cli/main.py", "gitops_ctl/api/kinds.py", "apprise/service.py", "library/part.py")
     for name in names:
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text('"Text"\nprint(repr(__doc__), __debug__)')
@@ -80,6 +80,16 @@ def test_modules_load_from_bytecode_and_only_the_product_keeps_its_docstrings(tm
         "kinds.py": True,
         "service.py": False,
     }
+
+
+def test_equal_files_become_links_and_read_as_before(tmp_path: Path) -> None:
+    files = {"Etc/UTC": "0", "Europe/Rome": "1", "Zulu": "0"}
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(exist_ok=True)
+        (tmp_path / name).write_text(text)
+    shrink.link_duplicates(tmp_path)
+    assert {name: (tmp_path / name).read_text() for name in files} == files
+    assert (tmp_path / "Zulu").readlink() == Path("Etc/UTC")
 
 
 def test_a_pattern_that_a_newer_package_outdates_fails_the_build(tmp_path: Path) -> None:
