@@ -35,9 +35,10 @@ class NexusDashboardSimulator(ControllerSimulator):
         domain: the login domain of the user.
         page_limit: the most items of a page, whatever `max` asks for.
         has_manage_api: False for a release before 4.
+        login_path: `/login` for a release before 4.2.1 (https://github.com/CiscoDevNet/ansible-nd/pull/282).
     """
 
-    login_paths = ("/api/v1/infra/login",)
+    login_paths = ("/api/v1/infra/login", "/login")
 
     def __init__(self, directory: Path, *, username: str = "admin", password: str = "") -> None:
         super().__init__(directory, username=username, password=password)
@@ -46,9 +47,11 @@ class NexusDashboardSimulator(ControllerSimulator):
         self.domain = "local"
         self.page_limit = 100
         self.has_manage_api = True
+        self.login_path = self.login_paths[0]
 
     def add_routes(self, router: web.UrlDispatcher) -> None:
-        router.add_post("/api/v1/infra/login", self._log_in)
+        for path in self.login_paths:
+            router.add_post(path, self._log_in)
         router.add_get("/api/v1/infra/about", self._get_version)
         router.add_get("/api/v1/manage/fabrics", self._list_fabrics)
         router.add_get("/api/v1/manage/fabrics/{fabric}/switches", self._list_switches)
@@ -60,6 +63,8 @@ class NexusDashboardSimulator(ControllerSimulator):
         return _build_error(401, "Authorization failed")
 
     async def _log_in(self, request: web.Request) -> web.Response:
+        if request.path != self.login_path:
+            return _build_error(404, "Not found")
         body = await request.json()
         token = body.get("domain") == self.domain and self.start_session(body.get("userName"), body.get("userPasswd"))
         if not token:

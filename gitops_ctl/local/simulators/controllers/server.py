@@ -2,6 +2,7 @@
 
 import asyncio
 import enum
+import math
 import secrets
 import ssl
 from abc import ABC, abstractmethod
@@ -14,7 +15,7 @@ from typing import ClassVar, Final, Self
 from aiohttp import web
 from aiohttp.typedefs import Handler
 
-from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.clock import Clock, SystemClock
 from gitops_ctl.local.certificates import CertificateAuthority
 from gitops_ctl.local.ports import LOOPBACK
 
@@ -70,6 +71,35 @@ class _Injection:
     skip: int
 
 
+@dataclass(slots=True)
+class RateWindow:
+    """A limit on the requests in a window that starts with its first one.
+
+    Catalyst Center allows 100 a minute: https://github.com/cisco-en-programmability/dnacentersdk/issues/120
+
+    Attributes:
+        tells_when: a refusal has the header `Retry-After`.
+    """
+
+    clock: Clock
+    allowed: int = 100
+    seconds: float = 60.0
+    tells_when: bool = True
+    _used: int = field(default=0, init=False)
+    _ends_s: float = field(default=-math.inf, init=False)
+
+    def count_request(self) -> web.Response | None:
+        """Return the refusal of a request that is beyond the limit."""
+        now_s = self.clock.boot_s()
+        if now_s >= self._ends_s:
+            self._used, self._ends_s = 0, now_s + self.seconds
+        self._used += 1
+        if self._used <= self.allowed:
+            return None
+        headers = {"Retry-After": str(math.ceil(self._ends_s - now_s))} if self.tells_when else {}
+        return web.json_response({"message": "Too many requests"}, status=429, headers=headers)
+
+
 class ControllerSimulator(ABC):
     """A product's simulator adds routes and state. Use it as an async context manager.
 
@@ -80,6 +110,7 @@ class ControllerSimulator(ABC):
         username, password: the accepted credentials; a test may change them.
         requests: every request so far.
         on_request: awaited before each request is handled.
+        rate_window: limits all requests, including logins.
     """
 
     login_paths: ClassVar[tuple[str, ...]]
@@ -97,6 +128,7 @@ class ControllerSimulator(ABC):
         self.password = password or secrets.token_urlsafe(12)
         self.requests: list[LoggedRequest] = []
         self.on_request: Callable[[LoggedRequest], Awaitable[None]] | None = None
+        self.rate_window: RateWindow | None = None
 
     @abstractmethod
     def add_routes(self, router: web.UrlDispatcher) -> None:
@@ -177,6 +209,8 @@ class ControllerSimulator(ABC):
         self.requests.append(logged)
         if self.on_request is not None:
             await self.on_request(logged)
+        if self.rate_window is not None and (refusal := self.rate_window.count_request()) is not None:
+            return refusal
         fault = self._take_fault(logged)
         if fault not in (None, Fault.LOST_REPLY, Fault.BROKEN_PAGE):
             assert fault is not None

@@ -1,5 +1,6 @@
 """The Intent API of a simulated Catalyst Center."""
 
+import enum
 from base64 import b64decode
 from collections.abc import Callable
 from functools import partial
@@ -32,6 +33,23 @@ _COLLECTIONS: Final = {
     "reservation": f"{_V1}/ipam/siteIpAddressPools",
 }
 _MAX_LIMIT: Final = 500
+_LOCATION_CODE: Final = "NCND10502"
+
+
+class Quirk(enum.Enum):
+    """A reported behavior of some releases.
+
+    The sources are in https://github.com/CiscoDevNet/terraform-provider-catalystcenter.
+    """
+
+    RESERVATION_PATH = enum.auto()
+    """2.3.7.9 and .10 take a new reservation only at the path without `/dna` (issue 300)."""
+    POOL_LIST_FAILS = enum.auto()
+    """The list of global pools answers 500, and the older `global-pool` works (CHANGELOG.md, 0.5.0 and 0.5.1)."""
+    TACACS_READS_AS_RADIUS = enum.auto()
+    """The protocol of the network reads RADIUS while clients have a server too (pull request 266)."""
+    BUILDING_NEEDS_LOCATION = enum.auto()
+    """A building without an address or both coordinates is refused (issue 327)."""
 
 
 class CatalystCenterSimulator(ControllerSimulator):
@@ -41,6 +59,8 @@ class CatalystCenterSimulator(ControllerSimulator):
         design: the state, which a test may change directly.
         tasks: every task by id.
         holds_tasks: while True, a task keeps running and has no effect until `finish_tasks`.
+        release: what it reports as its version.
+        quirks: none by default.
     """
 
     login_paths = (_LOGIN,)
@@ -50,6 +70,8 @@ class CatalystCenterSimulator(ControllerSimulator):
         self.design = NetworkDesign()
         self.tasks: dict[str, Record] = {}
         self.holds_tasks = False
+        self.release = VERSION
+        self.quirks: set[Quirk] = set()
         self._running: list[tuple[Record, Callable[[], object]]] = []
 
     def add_routes(self, router: web.UrlDispatcher) -> None:
@@ -62,6 +84,8 @@ class CatalystCenterSimulator(ControllerSimulator):
         for name in SETTING_MEMBERS:
             router.add_get(f"{_V1}/sites/{{id}}/{name}Settings", partial(self._get_settings, name))
             router.add_put(f"{_V1}/sites/{{id}}/{name}Settings", partial(self._set_settings, name))
+        router.add_get(f"{_V1}/global-pool", self._list_older_pools)
+        router.add_post(_COLLECTIONS["reservation"].removeprefix("/dna"), partial(self._save, "reservation"))
         for kind in ("pool", "reservation"):
             router.add_get(_COLLECTIONS[kind], partial(self._list_pools, kind))
         for kind, path in _COLLECTIONS.items():
@@ -102,7 +126,7 @@ class CatalystCenterSimulator(ControllerSimulator):
         return web.json_response({"error": "Authentication has failed"}, status=401)
 
     async def _get_release(self, request: web.Request) -> web.Response:
-        return _reply({"installedVersion": VERSION})
+        return _reply({"installedVersion": self.release})
 
     async def _list_devices(self, request: web.Request) -> web.Response:
         return _reply(_select_page(request, self.design.devices))
@@ -119,7 +143,12 @@ class CatalystCenterSimulator(ControllerSimulator):
         return _reply({"count": len(_filter(request, self.design.sites, "name", "type"))})
 
     async def _list_pools(self, kind: str, request: web.Request) -> web.Response:
+        if kind == "pool" and Quirk.POOL_LIST_FAILS in self.quirks:
+            raise web.HTTPInternalServerError
         return _reply(_select_page(request, _filter(request, self.design.get_records(kind), "siteId")))
+
+    async def _list_older_pools(self, request: web.Request) -> web.Response:
+        return _reply(_select_page(request, [_render_older_pool(pool) for pool in self.design.pools.values()]))
 
     async def _get(self, kind: str, request: web.Request) -> web.Response:
         record = self._find_record(kind, request)
@@ -127,12 +156,18 @@ class CatalystCenterSimulator(ControllerSimulator):
 
     async def _save(self, kind: str, request: web.Request) -> web.Response:
         identifier = self._find_record(kind, request)["id"] if request.method == "PUT" else ""
+        has_moved = kind == "reservation" and not identifier and Quirk.RESERVATION_PATH in self.quirks
+        if request.path.startswith("/dna/") == has_moved:
+            raise web.HTTPNotFound
         if request.content_type != "application/json":
             raise web.HTTPUnsupportedMediaType
         try:
             body = validate_body(kind, await request.read())
         except msgspec.DecodeError as error:
             raise _refuse(str(error)) from None
+        has_location = body.get("address") or {"latitude", "longitude"} <= body.keys()
+        if kind == "building" and not has_location and Quirk.BUILDING_NEEDS_LOCATION in self.quirks:
+            raise _refuse("an address or coordinates are needed", _LOCATION_CODE)
         return self._start_task(partial(self.design.save, kind, body, identifier))
 
     async def _delete(self, kind: str, request: web.Request) -> web.Response:
@@ -140,7 +175,10 @@ class CatalystCenterSimulator(ControllerSimulator):
 
     async def _get_settings(self, name: str, request: web.Request) -> web.Response:
         site_id, inherited = _find(request, self.design.sites)["id"], request.query.get("_inherited", "")
-        return _reply(self.design.read_settings(site_id, name, inherited=inherited.lower() == "true"))
+        settings = self.design.read_settings(site_id, name, inherited=inherited.lower() == "true")
+        if name == "aaa" and all(settings.values()) and Quirk.TACACS_READS_AS_RADIUS in self.quirks:
+            settings["aaaNetwork"]["protocol"] = "RADIUS"
+        return _reply(settings)
 
     async def _set_settings(self, name: str, request: web.Request) -> web.Response:
         settings = self.design.settings.setdefault(_find(request, self.design.sites)["id"], {})
@@ -162,8 +200,21 @@ def _reply(response: object, *, status: int = 200) -> web.Response:
     return web.Response(text=text, status=status, content_type="application/json")
 
 
-def _refuse(detail: str) -> web.HTTPException:
-    body = msgspec.json.encode({"response": {"errorCode": ERROR_CODE, "message": "Bad request", "detail": detail}})
+def _render_older_pool(pool: Record) -> Record:
+    space = pool["addressSpace"]
+    return {
+        "id": pool["id"],
+        "ipPoolName": pool["name"],
+        "ipPoolType": pool["poolType"].lower(),
+        "ipPoolCidr": f"{space['subnet']}/{space['prefixLength']}",
+        "gateways": [space["gatewayIpAddress"]] if "gatewayIpAddress" in space else [],
+        "dhcpServerIps": space["dhcpServers"],
+        "dnsServerIps": space["dnsServers"],
+    }
+
+
+def _refuse(detail: str, code: str = ERROR_CODE) -> web.HTTPException:
+    body = msgspec.json.encode({"response": {"errorCode": code, "message": "Bad request", "detail": detail}})
     return web.HTTPBadRequest(text=body.decode(), content_type="application/json")
 
 

@@ -124,10 +124,11 @@ class GroupRoutes:
             return web.json_response({"data": []})
         self._state.advance_task(task)
         results = (task.results or {}).items()
+        activity = ["Skipped: another operation is already in progress"] if task.has_skipped else []
         return web.json_response(
             {
                 "summary": {"status": "in_progress" if task.results is None else "done"},
-                "validation": {"status": "Success" if task.is_valid else "Failure"},
+                "validation": {"status": "Success" if task.is_valid else "Failure", "activity": activity},
                 "data": [{"uuid": router, "statusId": result, "status": result.title()} for router, result in results],
             }
         )
@@ -139,7 +140,7 @@ class GroupRoutes:
             raise build_refusal("INVALID_GROUP", "solution or description is missing, or a profile does not exist")
         if any(item.name == body["name"] and item is not group for item in self._state.groups.values()):
             raise build_refusal("DUPLICATE_NAME", f"a group is already named {body['name']}")
-        group.name, group.description = body["name"], body["description"]
+        group.name, group.description, group.solution = body["name"], body["description"], body["solution"]
         group.profile_ids, group.topology = ids, body.get("topology")
         self._state.groups[group.id] = group
         self._state.mark_out_of_date(group)
@@ -152,7 +153,7 @@ class GroupRoutes:
             "id": group.id,
             "name": group.name,
             "description": group.description,
-            "solution": "sdwan",
+            "solution": group.solution,
             "profiles": [
                 {"id": item.id, "name": item.name, "type": item.type, "solution": "sdwan", "description": None, **AUDIT}
                 for item in profiles

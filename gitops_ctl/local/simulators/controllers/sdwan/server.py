@@ -28,6 +28,7 @@ class SdwanSimulator(ControllerSimulator):
     Attributes:
         state: its objects; a test may change them.
         group_routes: has the setting for how long tasks run.
+        release: what it reports as its version. How a release before 20.15 answers these requests is not known.
     """
 
     login_paths = ("/j_security_check", "/dataservice/client/token", "/logout")
@@ -38,6 +39,7 @@ class SdwanSimulator(ControllerSimulator):
         super().__init__(directory, username=username, password=password)
         self.state = ManagerState(routers={chassis_id: Router(chassis_id) for chassis_id in routers})
         self.group_routes = GroupRoutes(self.state)
+        self.release = VERSION
 
     def add_routes(self, router: web.UrlDispatcher) -> None:
         router.add_post("/j_security_check", self._log_in)
@@ -95,7 +97,7 @@ class SdwanSimulator(ControllerSimulator):
 
     async def _get_server(self, request: web.Request) -> web.Response:
         modes = {"tenancyMode": "SingleTenant", "userMode": "tenant", "viewMode": "tenant"}
-        return web.json_response({"data": {"server": "manager", "platformVersion": VERSION, **modes}})
+        return web.json_response({"data": {"server": "manager", "platformVersion": self.release, **modes}})
 
     async def _list_devices(self, request: web.Request) -> web.Response:
         devices = [{"uuid": "manager", "host-name": "manager", "device-type": "vmanage", "reachability": "reachable"}]

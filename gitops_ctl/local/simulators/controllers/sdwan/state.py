@@ -56,6 +56,7 @@ class Group:
     description: str = ""
     profile_ids: list[str] = field(default_factory=list)
     topology: Any = None
+    solution: str = "sdwan"
     id: str = field(default_factory=_create_id)
 
 
@@ -66,6 +67,8 @@ class Router:
     Attributes:
         status: its `configStatusMessage`.
         rejects_deploys: it refuses the configuration that it is sent.
+        is_busy: another operation runs on it, so a task leaves it out and says so only in its log
+            (https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/586).
         deploys: how many configurations it was sent.
     """
 
@@ -76,6 +79,7 @@ class Router:
     status: str = ""
     is_online: bool = True
     rejects_deploys: bool = False
+    is_busy: bool = False
     deploys: int = 0
 
 
@@ -87,6 +91,7 @@ class Task:
     is_deploy: bool
     polls_left: int
     is_valid: bool = True
+    has_skipped: bool = False
     results: dict[str, str] | None = None
     id: str = field(default_factory=_create_id)
 
@@ -120,11 +125,18 @@ class ManagerState:
             router.group_id, router.variables, router.is_up_to_date = group.id, dict(_VARIABLE_DEFAULTS), False
 
     def get_variable_types(self, group: Group) -> dict[str, str]:
-        """Return the type of each variable of a group; empty for those of features, whose schemas are not simulated."""
-        return {**dict.fromkeys(dict(self._list_variables(group)), ""), **_SYSTEM_VARIABLES}
+        """Return the type of each variable of a group; empty for those of features, whose schemas are not simulated.
+
+        Those of CLI text are strings: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/568
+        """
+        in_text = dict.fromkeys(dict(self._list_variables(group, "cli")), "string")
+        return {**dict.fromkeys(dict(self._list_variables(group)), ""), **in_text, **_SYSTEM_VARIABLES}
 
     def set_variables(self, group: Group, router: Router, values: dict[str, Any]) -> None:
-        """Replace the variables of a router."""
+        """Replace the variables of a router.
+
+        A secret one reads back encrypted: https://github.com/CiscoDevNet/terraform-provider-sdwan/commit/5f4d5e423a91
+        """
         types, encrypted = self.get_variable_types(group), dict(self._list_variables(group))
         for name, value in values.items():
             if name not in types or (types[name] and type(value) is not _PYTHON_TYPES[types[name]]):
@@ -137,7 +149,8 @@ class ManagerState:
             raise build_refusal("IN_PROGRESS", "another operation is already in progress")
         needed = set(self.get_variable_types(group)) - set(_VARIABLE_DEFAULTS)
         is_valid = not is_deploy or all(needed <= set(router.variables) for router in routers)
-        task = Task(routers, is_deploy, polls if is_valid else 0, is_valid)
+        free = [router for router in routers if not router.is_busy]
+        task = Task(free, is_deploy, polls if is_valid else 0, is_valid, has_skipped=len(free) < len(routers))
         self.tasks[task.id] = task
         self.advance_task(task, 0)
         return task
@@ -148,9 +161,9 @@ class ManagerState:
             routers = task.routers if task.is_valid else []
             task.results = {item.chassis_id: _push(item) if task.is_deploy else _detach(item) for item in routers}
 
-    def _list_variables(self, group: Group) -> Iterator[tuple[str, bool]]:
+    def _list_variables(self, group: Group, profile_type: str = "") -> Iterator[tuple[str, bool]]:
         for profile in (self.profiles[profile_id] for profile_id in group.profile_ids):
-            for parcel in profile.parcels.values():
+            for parcel in profile.parcels.values() if profile_type in ("", profile.type) else ():
                 yield from list_variables(PARCEL_TYPES[f"{profile.type}/{parcel.type}"], parcel.payload["data"])
 
 
