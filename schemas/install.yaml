@@ -12804,6 +12804,10 @@ spec:
                   it.
                 maxLength: 786432
                 type: string
+              checkpoint:
+                description: Packed progress of a long comparison that has not ended, from which a restarted worker resumes.
+                maxLength: 786432
+                type: string
               conditions:
                 description: Ready, IntentValid, IntentSecretsReady, AdapterAvailable, OwnershipAcquired and RemoteCleanup.
                 items:

@@ -34,6 +34,7 @@ class ProjectInputs:
         data_files: in merge order.
         model: the `model` argument, which is merged last.
         version: the version of the upstream module, or empty if the project does not pin one.
+        is_unpinned: Terraform downloads the module, and nothing says which release.
         skipped_files: files among the data that are not read, although their name suggests data.
     """
 
@@ -45,6 +46,7 @@ class ProjectInputs:
     managed_device_groups: tuple[Node, ...] = ()
     version: str = ""
     skipped_files: tuple[str, ...] = ()
+    is_unpinned: bool = False
 
 
 def find_inputs(files: ProjectFiles, root: str, *, product: str = "iosxe") -> ProjectInputs:
@@ -214,5 +216,6 @@ class _TerraformRoot:
             managed_devices=self._read_texts(source, block, "managed_devices"),
             managed_device_groups=self._read_texts(source, block, "managed_device_groups"),
             version=pinned[2] if pinned else "",
+            is_unpinned=not pinned and not self._read_text(source, block, "source").startswith((".", "/")),
             skipped_files=tuple(path for path in skipped if path not in data_files),
         )

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.schemas.manifests import find_manifest
-from gitops_ctl.local.simulators.controllers.catalyst_center.server import ERROR_CODE, VERSION
+from gitops_ctl.local.simulators.controllers.catalyst_center.server import ERROR_CODE, VERSION, Quirk
 from gitops_ctl.local.simulators.controllers.server import Fault, LoggedRequest
 from tests.support.network.catalyst_center import (
     BUILDING,
@@ -264,6 +264,61 @@ async def test_a_failed_task_shows_its_code_and_not_its_text(engine: EngineHarne
 
     assert summarize(status) == ("Failed", "ApplyFailed")
     assert (ERROR_CODE in json.dumps(status), "10.40." in json.dumps(status)) == (True, False)
+
+
+async def test_pools_are_applied_and_updated_on_a_release_whose_documented_paths_fail(engine: EngineHarness):
+    simulator = engine.simulator
+    simulator.quirks = {Quirk.RESERVATION_PATH, Quirk.POOL_LIST_FAILS}
+    for changes in ({}, {f"{POOLS}/0/gateway": "10.40.255.1", f"{POOLS}/0/dns_servers": None}):
+        await engine.put_config(edit(build_sections(), changes), mode="apply")
+        await engine.converge(most=1)
+
+    space = next(iter(simulator.design.pools.values()))["addressSpace"]
+    assert (space["gatewayIpAddress"], space["dnsServers"]) == ("10.40.255.1", ["192.0.2.53"])
+    assert [item["name"] for item in simulator.design.reservations.values()] == ["users", "voice"]
+
+
+async def test_tacacs_that_reads_as_radius_is_not_drift_while_clients_have_a_server(engine: EngineHarness):
+    simulator = engine.simulator
+    simulator.quirks = {Quirk.TACACS_READS_AS_RADIUS}
+    network = {"serverType": "AAA", "protocol": "TACACS", "primaryServerIp": "192.0.2.49"}
+    settings = {"aaaNetwork": network, "aaaClient": {**network, "protocol": "RADIUS"}}
+    simulator.design.settings[simulator.design.root_id] = settings
+    profile = {"name": "all", "network_aaa": {"protocol": "TACACS", "primary_ip": "192.0.2.49"}}
+    sites = {"global": {"network_settings": {"aaa_servers": "all"}}}
+    await engine.put_config({"sites": sites, "network_settings": {"aaa_servers": [profile]}})
+    status = await engine.reconcile()
+    assert (status["phase"], status["sectionStatus"][1]["message"].split()[-1]) == ("InSync", "1")
+
+    network["primaryServerIp"] = "192.0.2.50"
+    assert list_drift(await engine.reconcile()) == {("Update", "aaa Global", "primary_ip")}
+    network |= {"primaryServerIp": "192.0.2.49", "protocol": "RADIUS"}
+    del settings["aaaClient"]
+    assert list_drift(await engine.reconcile()) == {("Update", "aaa Global", "protocol")}
+
+
+async def test_a_building_without_a_location_is_updated_but_not_created(applied: EngineHarness):
+    applied.simulator.quirks = {Quirk.BUILDING_NEEDS_LOCATION}
+    sections = edit(build_sections(), {f"{BUILDING}/latitude": None, f"{BUILDING}/country": "Belgium"})
+    sections["sites"]["buildings"].append({"name": "Depot", "parent_name": "Global/Europe", "country": "Belgium"})
+    await applied.put_config(sections, mode="apply")
+    applied.simulator.requests.clear()
+
+    status = await applied.reconcile()
+
+    assert (summarize(status), list_drift(status)) == (
+        ("Failed", "ApplyFailed"),
+        {("Add", "building Global/Europe/Depot", "")},
+    )
+    assert [request.method for request in applied.simulator.mutations] == ["PUT"]
+
+
+async def test_nothing_is_written_to_a_release_before_2_3_7_9(engine: EngineHarness):
+    engine.simulator.release = "2.3.7.7-70047"
+    await engine.put_config(mode="apply")
+    assert (summarize(await engine.reconcile()), engine.simulator.mutations) == (("Failed", "ControllerNotReady"), [])
+    engine.simulator.release = "2.3.7.10"
+    await engine.converge(most=1)
 
 
 async def test_a_running_task_is_awaited(engine: EngineHarness):

@@ -8,8 +8,9 @@ import pytest
 
 from gitops_ctl.local.simulators.controllers.sdwan.server import VERSION
 from gitops_ctl.local.simulators.controllers.sdwan.state import Group, Parcel
+from gitops_ctl.local.simulators.controllers.server import Fault
 from tests.support.network.conformance import ApplyConformance
-from tests.support.network.engine import EngineHarness, StartEngine, start_engine, summarize
+from tests.support.network.engine import EngineHarness, StartEngine, find_condition, start_engine, summarize
 from tests.support.network.sdwan import EXAMPLE, NORTH, SOUTH, read_with_catalystwan
 
 __all__ = ["start_engine"]
@@ -140,6 +141,78 @@ async def test_a_failed_deploy_waits_for_a_change_of_the_config(engine: EngineHa
     for site in sections["sites"]:
         site["routers"][0]["device_variables"]["forgotten"] = "name"
     assert (summarize(await apply(engine, sections)), take_deploys(engine)) == (IN_SYNC, [[NORTH, SOUTH]])
+
+
+@pytest.mark.parametrize(("trouble", "again"), [("busy", [SOUTH]), ("refused", [NORTH, SOUTH])])
+async def test_a_deploy_is_sent_again_to_the_routers_that_it_did_not_reach(
+    engine: EngineHarness, sections: Any, trouble: str, again: list[str]
+) -> None:
+    south = engine.simulator.state.routers[SOUTH]
+    south.is_busy = trouble == "busy"
+    engine.simulator.inject(Fault.BAD_REQUEST, lambda item: trouble == "refused" and item.path.endswith("/deploy"))
+    get_system(sections)["omp"]["ecmp_limit"] = 2
+    assert summarize(await apply(engine, sections)) == ("Failed", "ApplyFailed")
+    assert (take_deploys(engine), engine.requeue_s) == ([[NORTH, SOUTH]], 60)
+    south.is_busy = False
+    await engine.restart()
+    engine.clock.now_s += 60
+    assert (summarize(await engine.reconcile()), take_deploys(engine), south.deploys) == (IN_SYNC, [again], 2)
+
+
+async def test_a_request_repeats_a_failed_deploy_once_unless_a_router_rejected_it(
+    engine: EngineHarness, sections: Any
+) -> None:
+    sections["feature_profiles"]["cli_profiles"][0]["config"]["cli_configuration"] += "hostname {{forgotten}}\n"
+    await apply(engine, sections)
+    routers = engine.simulator.state.routers.values()
+    await engine.request_reconcile("first")
+    for _ in range(2):
+        await engine.reconcile()
+    assert take_deploys(engine) == [[NORTH, SOUTH]] * 2
+
+    async def stay_out_of_date(_: object) -> None:
+        for router in routers:
+            router.variables["forgotten"], router.rejects_deploys, router.is_up_to_date = "by hand", True, False
+
+    engine.simulator.on_request = stay_out_of_date
+    for token in ("second", "third"):
+        await engine.request_reconcile(token)
+        await engine.reconcile()
+    assert take_deploys(engine) == [[NORTH, SOUTH]]
+
+
+async def test_a_variable_that_reads_back_encrypted_is_deployed_and_sent_again_only_when_it_changes(
+    engine: EngineHarness, sections: Any
+) -> None:
+    routers_only = {"sites": sections["sites"]}
+    variables = sections["sites"][1]["routers"][0]["device_variables"]
+    for key in ("first-key", "second-key"):
+        variables["tacacs_key"] = key
+        assert summarize(await apply(engine, routers_only)) == IN_SYNC
+        assert [key.encode() in item.body for item in engine.simulator.mutations] == [True, False]
+        assert take_deploys(engine) == [[SOUTH]]
+        await engine.restart()
+        assert (summarize(await engine.reconcile()), engine.simulator.mutations) == (IN_SYNC, [])
+    del engine.simulator.state.routers[SOUTH].variables["tacacs_key"]
+    assert (summarize(await engine.reconcile()), take_deploys(engine)) == (IN_SYNC, [[SOUTH]])
+
+
+async def test_nat_that_was_set_by_hand_is_drift_that_names_it(engine: EngineHarness) -> None:
+    engine.simulator.state.find_parcel("staff-lan").payload["data"]["nat"] = {"optionType": "global", "value": True}
+    await engine.put_config()
+    (drift,) = (await engine.reconcile())["drift"]
+    assert (drift["path"], drift["message"].split()[-1]) == ("/other_settings", "nat")
+
+
+async def test_nothing_is_written_to_a_manager_before_20_15(start_engine: StartEngine) -> None:
+    engine = await start_engine(EXAMPLE)
+    engine.simulator.release = "20.9.5.2"
+    status = await apply(engine, EXAMPLE.sections)
+    assert (summarize(status), engine.simulator.mutations) == (("Failed", "ControllerNotReady"), [])
+    assert "20.15" in find_condition(status)["message"]
+    health = await engine.check_health()
+    assert (summarize(health), health["controllerVersion"]) == (("Degraded", "UnsupportedRelease"), "20.9.5.2")
+    assert find_condition(health, "APICompatible")["status"] == "False"
 
 
 async def test_an_incomplete_profile_is_not_deployed(engine: EngineHarness, sections: Any) -> None:

@@ -86,6 +86,7 @@ class ControllerReason(StrEnum):
     REPLY_TOO_LARGE = "ReplyTooLarge"
     REQUEST_REFUSED = "RequestRefused"
     MANAGE_API_UNAVAILABLE = "ManageAPIUnavailable"
+    UNSUPPORTED_RELEASE = "UnsupportedRelease"
 
 
 class ConfigMapKeyRef(Model):

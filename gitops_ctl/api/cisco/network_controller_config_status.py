@@ -88,6 +88,7 @@ class ConfigReason(StrEnum):
     DRIFTED = "Drifted"
     UNSUPPORTED = "Unsupported"
     PAUSED = "Paused"
+    COMPARING = "Comparing"
     OBSERVE_FAILED = "ObserveFailed"
     UNREACHABLE = "Unreachable"
     APPLY_FAILED = "ApplyFailed"
@@ -174,5 +175,7 @@ class NetworkControllerConfigStatus(Model):
     """The `gitops-ctl.dev/requested-at` annotation that the last finished reconcile saw."""
     journal: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""
     """Packed record of the entries that this object created and of its unfinished changes. Do not edit it."""
+    checkpoint: Annotated[str, Field(max_length=MAX_JOURNAL_LENGTH)] = ""
+    """Packed progress of a long comparison that has not ended, from which a restarted worker resumes."""
     conditions: ControllerConditions = ()
     """Ready, IntentValid, IntentSecretsReady, AdapterAvailable, OwnershipAcquired and RemoteCleanup."""

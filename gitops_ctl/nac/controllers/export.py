@@ -1,14 +1,14 @@
 """Builds the NetworkControllerConfig of a project, and compares it with the file of an earlier run. Writes nothing."""
 
 import posixpath
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import Any, Final
 
 from gitops_ctl.api.names import CONFIG_API_VERSION
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.documents.loader import LoadLimits
 from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 from gitops_ctl.nac.controllers.resolve import ResolvedDocument
@@ -27,9 +27,7 @@ from gitops_ctl.nac.writer import format_yaml
 
 KIND: Final = "NetworkControllerConfig"
 MAX_SECRET_REFS: Final = 128
-_HEADER: Final = (
-    "# Written by `gitops-ctl nac resolve`. Change the raw data instead of managedSections, source or secretRefs.\n"
-)
+_HEADER: Final = "# Written by `gitops-ctl nac resolve`. Change the raw data instead of source or secretRefs.\n"
 _GENERATED_FIELDS: Final = ("controllerRef", "mode", "modelSource", "managedSections", "secretRefs", "source")
 _SPLIT_HINT: Final = "split the project, and give each part's NetworkControllerConfig its own spec.scope"
 
@@ -61,9 +59,17 @@ class ExportTarget:
     has_moved: Callable[[str], bool] = lambda _: False
 
 
-def list_managed_sections(document: ResolvedDocument, model: ControllerModel) -> list[str]:
-    """Return the sections of the data that the adapter knows."""
-    return sorted(set(document.sections).intersection(model.sections))
+def list_managed_sections(
+    document: ResolvedDocument, model: ControllerModel, left_out: Collection[str] = ()
+) -> list[str]:
+    """Return the sections of the data that the adapter knows, without those in `left_out`."""
+    return sorted(set(document.sections).intersection(model.sections).difference(left_out))
+
+
+def list_left_out_sections(config: JsonObject, product: str) -> list[str]:
+    """Return the sections that a resolved file has in its document, and that its owner took out of managedSections."""
+    managed = get_list(config, "spec", "managedSections")
+    return [name for name in get_object(config, "spec", "source", "inline", product) if managed and name not in managed]
 
 
 def build_config(
@@ -72,7 +78,10 @@ def build_config(
     """Build the NetworkControllerConfig. Metadata and the other fields of `existing` are kept."""
     controller = target.controller or get_str(existing, "spec", "controllerRef", "name", default=model.type)
     name = target.name or get_str(existing, "metadata", "name", default=controller)
-    managed = list_managed_sections(document, model)
+    managed = list_managed_sections(document, model, list_left_out_sections(existing, document.product))
+    if not managed:
+        hint = "add a section to managedSections in the resolved file, or delete that file"
+        raise NacError("the data has only sections that managedSections leaves out", document.tree.origin, hint=hint)
     references = [
         {"section": section, "path": format_pointer(path), "source": secret.key}
         for secret in sorted(document.secrets, key=lambda secret: secret.pointer)

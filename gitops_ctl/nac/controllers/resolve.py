@@ -42,6 +42,7 @@ class ResolvedDocument:
         secrets: their pointers start at the section, and their keys are aliases of the NetworkController.
         input_files: every file that was read, relative to the checkout.
         module_version: the version of the upstream module, or empty if the project does not pin one.
+        is_unpinned: the project downloads the module without naming a release.
     """
 
     root: str
@@ -52,6 +53,7 @@ class ResolvedDocument:
     problems: tuple[Diagnostic, ...] = ()
     input_files: tuple[str, ...] = ()
     module_version: str = ""
+    is_unpinned: bool = False
 
     @property
     def has_errors(self) -> bool:
@@ -88,7 +90,9 @@ def resolve_document(files: ProjectFiles, root: str, product: str, *, defaults: 
             secrets: list[SecretReference] = []
             sections = _extract(tree, [], secrets, problems)
             aliases = tuple(_assign_aliases(secrets, problems))
-            document = ResolvedDocument(root, product, sections, tree, aliases, module_version=inputs.version)
+            document = ResolvedDocument(
+                root, product, sections, tree, aliases, module_version=inputs.version, is_unpinned=inputs.is_unpinned
+            )
     except NacError as error:
         problems.append(error.problem)
     # A default or an anchor repeats its problem wherever it is used.

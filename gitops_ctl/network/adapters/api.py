@@ -23,6 +23,7 @@ FailureReason: TypeAlias = Literal[
     "ReplyTooLarge",
     "RequestRefused",
     "Unreachable",
+    "UnsupportedRelease",
 ]
 
 
@@ -51,6 +52,7 @@ class Request:
 
     Attributes:
         path: relative to the endpoint. Pass each segment that is not a constant through `urllib.parse.quote`.
+        fallback_path: where a write or a login is sent instead if `path` answers 404, as it does on some releases.
     """
 
     method: str
@@ -59,6 +61,7 @@ class Request:
     params: Params | None = field(default=None, repr=False)
     form: Mapping[str, str] | None = field(default=None, repr=False)
     headers: Mapping[str, str] | None = field(default=None, repr=False)
+    fallback_path: str = ""
 
     def __str__(self) -> str:
         return f"{self.method} {self.path}"

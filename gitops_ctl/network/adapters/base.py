@@ -8,12 +8,13 @@ A method that meets a reply of an unexpected shape may raise ControllerError, Lo
 AttributeError. The engine reports the last four as ReplyInvalid, without their text.
 """
 
+import re
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, ClassVar
 
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.network.adapters.api import ControllerApi, Reply, Request, Send
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send
 from gitops_ctl.network.adapters.model import (
     EntryKind,
     Health,
@@ -36,10 +37,12 @@ class Adapter(ABC):
     Attributes:
         credential_keys: the keys that the credentials Secret must have.
         api_versions: the accepted values of `spec.preferredAPIVersion`.
+        least_release: the oldest release that the requests are made for. Nothing is written to an older one.
     """
 
     credential_keys: ClassVar[tuple[str, ...]] = ("username", "password")
     api_versions: ClassVar[tuple[str, ...]] = ("v1",)
+    least_release: ClassVar[str] = ""
 
     @abstractmethod
     async def log_in(self, send: Send, credentials: Mapping[str, str]) -> Mapping[str, str]:
@@ -55,6 +58,17 @@ class Adapter(ABC):
     def read_error_code(self, reply: Reply) -> str:
         """Return the product's error code in a 4xx reply, or an empty string."""
         return ""
+
+    async def read_release(self, api: ControllerApi) -> str:
+        """Return the controller's release, or an empty string if it does not tell. Needed with `least_release`."""
+        return ""
+
+    def require_release(self, release: str) -> None:
+        """Raise ControllerError if a release is known to be older than `least_release`."""
+        found, least = _parse_release(release), _parse_release(self.least_release)
+        if found < least[: len(found)]:
+            message = f"the controller runs release {'.'.join(map(str, found))}, so nothing is written to it"
+            raise ControllerError("UnsupportedRelease", f"{message}; upgrade it to {self.least_release} or later")
 
     @abstractmethod
     async def probe(self, api: ControllerApi) -> Health:
@@ -123,3 +137,9 @@ class ConfigAdapter(Adapter):
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
         """Read the state of a task. A task or state that is not known is Unknown."""
         return TaskState("Unknown")
+
+
+def _parse_release(text: str) -> tuple[int, ...]:
+    """Return the leading numbers, such as (2, 3, 7, 9) of `2.3.7.9-70301`."""
+    numbers = re.match(r"[0-9]{1,9}(\.[0-9]{1,9}){1,5}", text)
+    return tuple(map(int, numbers[0].split("."))) if numbers else ()

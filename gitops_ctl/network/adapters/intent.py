@@ -65,7 +65,8 @@ def parse_intent(
     entries = [entry for entry in parsed.entries if entry.key.kind in kinds]
     unsupported = [pointer for pointer in parsed.unsupported if parse_pointer(pointer)[0] in managed]
     unsupported += [f"/{name}" for name in managed if name not in covered]
-    return Intent(entries, parsed.problems or list(_check_entries(entries)), list(dict.fromkeys(unsupported)))
+    warnings = [warning for warning in parsed.warnings if parse_pointer(warning.pointer)[0] in managed]
+    return Intent(entries, parsed.problems or list(_check_entries(entries)), list(dict.fromkeys(unsupported)), warnings)
 
 
 def _mark_secrets(sections: JsonObject, secrets: Mapping[str, str], problems: list[Problem]) -> JsonObject:

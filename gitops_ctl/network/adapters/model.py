@@ -1,11 +1,13 @@
 """The values that an adapter and the engine exchange about configuration."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Awaitable, Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeAlias
 
 from gitops_ctl.api.cisco.network_controller_config_status import ChangeType, TaskPhase
 from gitops_ctl.core.json_value import JsonObject
+
+LeafPath: TypeAlias = tuple[str | int, ...]
 
 
 class Key(NamedTuple):
@@ -28,7 +30,7 @@ class EntryKind:
         write_only: keys, at any depth, whose value the controller hides or rewrites. They are never compared.
         unordered: keys, at any depth, whose list of scalars is compared as a set.
         immutable: top-level keys that an update cannot change. A difference is reported and not applied.
-        is_retried: False if a failed operation must wait for a change of the config, as a push to devices must.
+        is_retried: False for a push to devices, which is repeated by itself only if the controller did not start it.
     """
 
     name: str
@@ -67,12 +69,17 @@ class Observed:
         id: the controller's id, or empty if it has none. An object that comes back with another id is not ours.
         needs: the objects that it lives in or uses. They are deleted only after it.
         raw: whatever the adapter needs to build a request; the engine does not read it.
+        hidden: the declared leaves whose value this reply does not reveal. `values` has the declared value there, and
+            the engine treats them as write-only.
+        notes: by pointer, what to say about a difference. A note names keys and never values.
     """
 
     id: str
     values: JsonObject
     needs: tuple[Key, ...] = ()
     raw: Any = field(default=None, repr=False)
+    hidden: tuple[LeafPath, ...] = ()
+    notes: Mapping[str, str] | None = None
 
 
 class Problem(NamedTuple):
@@ -88,11 +95,13 @@ class Intent:
 
     Attributes:
         unsupported: the pointers of the keys that the adapter does not cover.
+        warnings: what the controller may refuse, depending on its state.
     """
 
     entries: list[Entry] = field(default_factory=list)
     problems: list[Problem] = field(default_factory=list)
     unsupported: list[str] = field(default_factory=list)
+    warnings: list[Problem] = field(default_factory=list)
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,11 +113,16 @@ class ObserveScope:
         entries: the declared entries. Each must be returned if it exists, and so must those that it needs.
         is_complete: entries may be deleted, so every object of these kinds must be returned, declared or not, and
             every object that needs one of them.
+        finished: the entries that this report has read already. They need not be returned.
+        on_read: to be awaited for each entry that is only reported and takes a request of its own, so that a long
+            report can resume.
     """
 
     kinds: frozenset[str]
     entries: Mapping[Key, Entry]
     is_complete: bool = False
+    finished: Container[Key] = ()
+    on_read: Callable[[Key, Observed], Awaitable[None]] | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,10 +141,17 @@ class Operation:
 
 
 class TaskState(NamedTuple):
-    """The state of a task on the controller. `code` is its error code, never its error text."""
+    """The state of a task on the controller. `code` is its error code, never its error text.
+
+    Attributes:
+        is_skipped: it failed because the controller did not start the work, so another try is safe.
+        is_final: it failed on a device, so another try is unsafe.
+    """
 
     phase: TaskPhase
     code: str = ""
+    is_skipped: bool = False
+    is_final: bool = False
 
 
 class Health(NamedTuple):

@@ -1,6 +1,6 @@
 """Resolves the raw data of a controller, and validates it with the adapter at its position in the raw files."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace
 from typing import Final
 
@@ -29,9 +29,9 @@ class ControllerProject:
 
 
 def load_controller_project(
-    files: ProjectFiles, root: str, product: str, adapters: AdapterRegistry
+    files: ProjectFiles, root: str, product: str, adapters: AdapterRegistry, left_out: Collection[str] = ()
 ) -> ControllerProject:
-    """Resolve and validate one product of the project at `root`."""
+    """Resolve and validate one product of the project at `root`. The adapter does not judge the sections `left_out`."""
     registration = next((item for item in adapters if item.descriptor.stripe == product), None)
     adapter = registration.factory() if registration else None
     if registration is None or not isinstance(adapter, ConfigAdapter):
@@ -43,7 +43,7 @@ def load_controller_project(
     problems = [
         *document.problems,
         *_check_version(document, model),
-        *_check_sections(document, model, adapter),
+        *_check_sections(document, model, adapter, left_out),
         *_find_literal_secrets(document),
     ]
     return ControllerProject(replace(document, problems=sort_diagnostics(problems)), model)
@@ -71,18 +71,27 @@ def _check_version(document: ResolvedDocument, model: ControllerModel) -> Iterat
     if document.module_version not in ("", model.version):
         message = f"the project uses module {document.module_version}, and is resolved as model {model.version}"
         yield _report(document, "", message, "review the drift report before you set mode: apply", "warning")
+    elif document.is_unpinned:
+        message = f"the project pins no release of its module, and is resolved as model {model.version}"
+        hint = f"pin {model.version} in the module block; later code may give objects other names and defaults"
+        yield _report(document, "", message, hint, "warning")
 
 
-def _check_sections(document: ResolvedDocument, model: ControllerModel, adapter: ConfigAdapter) -> Iterator[Diagnostic]:
+def _check_sections(
+    document: ResolvedDocument, model: ControllerModel, adapter: ConfigAdapter, left_out: Collection[str]
+) -> Iterator[Diagnostic]:
     managed = list_managed_sections(document, model)
     for name in document.sections.keys() - managed:
         message = f"the {model.type} adapter has no section {name[:60]!r}, so it is not managed"
         hint = f"the sections are {', '.join(sorted(model.sections))}"
         yield _report(document, f"/{name}", message, hint, "warning" if managed else "error")
+    managed = list_managed_sections(document, model, left_out)
     secrets = {secret.pointer: secret.key for secret in document.secrets}
     intent = parse_intent(adapter, document.product, {document.product: document.sections}, managed, secrets)
     for pointer, message in intent.problems:
         yield _report(document, pointer, message)
+    for pointer, message in intent.warnings:
+        yield _report(document, pointer, message, severity="warning")
     for pointer in intent.unsupported:
         message = f"the {model.type} adapter does not support {pointer.rpartition('/')[2][:60]!r} here"
         yield _report(document, pointer, message, UNSUPPORTED_HINT, "warning")

@@ -7,7 +7,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
-from gitops_ctl.nac.controllers.export import KIND, ExportTarget, plan_config_export
+from gitops_ctl.nac.controllers.export import KIND, ExportTarget, list_left_out_sections, plan_config_export
 from gitops_ctl.nac.controllers.products import CONTROLLER_PRODUCTS, IOSXE, list_file_products, list_products
 from gitops_ctl.nac.export import find_source, report_lost_source
 from gitops_ctl.nac.files import ProjectFiles
@@ -57,7 +57,7 @@ def check_resolved_file(
     inline = get_object(resolved.tree, "spec", "source", "inline")
     product = next((key for key in inline if key in CONTROLLER_PRODUCTS), None)
     product = product or next((key for key in list_products(files, root) if key != IOSXE), CONTROLLER_PRODUCTS[0])
-    project = load_controller_project(files, root, product, adapters)
+    project = load_controller_project(files, root, product, adapters, list_left_out_sections(resolved.tree, product))
     problems = (*project.document.problems, *_find_stale_file(files, project, resolved))
     return ProjectReport((*project.document.input_files, resolved.file), problems), product
 

@@ -89,6 +89,8 @@ def check_intent(
     root = f"{prefix}/{descriptor.stripe}" if isinstance(intent, Mapping) and descriptor.stripe in intent else prefix
     for pointer, message in parsed.problems:
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer)
+    for pointer, message in parsed.warnings:
+        yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer, severity="warning")
     for pointer in parsed.unsupported:
         message = f"the {descriptor.type} adapter does not support {pointer.rpartition('/')[2][:60]!r} here"
         yield ObjectDiagnostic(ErrorCode.CONFIGURATION_INVALID, message, root + pointer, UNSUPPORTED_HINT, "warning")

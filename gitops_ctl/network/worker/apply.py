@@ -3,6 +3,7 @@
 An operation is recorded in the journal before it is sent, and is sent only while the section's Lease is held.
 """
 
+import dataclasses
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass
@@ -15,10 +16,11 @@ from gitops_ctl.api.cisco.network_controller_config_status import MAX_TASKS
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.network.adapters.api import ControllerError, Reply, Request
 from gitops_ctl.network.adapters.base import ConfigAdapter
-from gitops_ctl.network.adapters.model import Key, Operation, TaskState
-from gitops_ctl.network.worker.client import format_error_code, translate_adapter_errors
+from gitops_ctl.network.adapters.model import Key, Observed, Operation, TaskState
+from gitops_ctl.network.worker.client import PauseBudget, format_error_code, translate_adapter_errors
 from gitops_ctl.network.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.network.worker.leases import SectionLease
+from gitops_ctl.network.worker.plan.checkpoint import Checkpoint
 from gitops_ctl.network.worker.plan.journal import Attempt, build_entry_id
 from gitops_ctl.network.worker.plan.model import Difference, Progress
 from gitops_ctl.network.worker.plan.operations import build_scope, compute_plan
@@ -35,6 +37,8 @@ MAX_FAILURES: Final = 16
 """The rejected operations after which a reconcile starts no further batch."""
 TASK_WAIT_S: Final = 30.0
 """How long a reconcile waits for tasks. A later one resumes from the journal."""
+CHECKPOINT_S: Final = 10.0
+"""How often a long comparison stores its progress."""
 
 _REJECTIONS: Final = ("RequestRefused", "Forbidden", "ReplyInvalid")
 """Errors that concern one request. The others concern the controller, and end the reconcile."""
@@ -47,10 +51,13 @@ class ApplyHooks:
     Attributes:
         publish: stores the status with the journal. If it raises, nothing more is sent.
         is_interrupted: tells whether the inputs have changed or the worker is stopping.
+        save_checkpoint: stores `checkpoint`, which the applier fills.
     """
 
     publish: Callable[[], Awaitable[None]]
     is_interrupted: Callable[[], bool]
+    checkpoint: Checkpoint
+    save_checkpoint: Callable[[], Awaitable[None]]
 
 
 @dataclass(slots=True)
@@ -80,16 +87,32 @@ class SectionApplier:
         self._leases: dict[str, SectionLease] = {}
         self._tried: set[tuple[Key, str]] = set()
         self._failures = 0
+        self._saved_s = deps.clock.boot_s()
 
     async def observe(self) -> None:
         """Read the controller and plan."""
-        progress = self._progress
+        progress, checkpoint = self._progress, self._hooks.checkpoint
         scope = build_scope(progress.desired, progress.journal, progress.policy)
+        scope = dataclasses.replace(scope, finished=checkpoint.results, on_read=self._record_read)
         progress.plan = None  # so that two observations are never in memory
-        with translate_adapter_errors("read the configuration"):
-            observed = await self._adapter.observe(self._deps.client, scope) if scope.kinds else {}
+        try:
+            with translate_adapter_errors("read the configuration"):
+                observed = checkpoint.complete(
+                    await self._adapter.observe(self._deps.client, scope) if scope.kinds else {}
+                )
+        except ExceptionGroup as errors:  # from `_record_read` in one of an adapter's concurrent reads
+            raise errors.exceptions[0] from None
         progress.plan = compute_plan(progress.desired, observed, progress.journal, progress.policy, self._get_now_s())
         progress.journal = progress.plan.journal
+
+    async def _record_read(self, key: Key, observed: Observed) -> None:
+        self._hooks.checkpoint.add(self._progress.policy.kinds[key.kind], key, observed, self._get_now_s())
+        if self._hooks.is_interrupted():
+            raise Superseded
+        if self._deps.clock.boot_s() - self._saved_s >= CHECKPOINT_S:
+            self._saved_s = float("inf")  # the other reads go on, and must not start a second write
+            await self._hooks.save_checkpoint()
+            self._saved_s = self._deps.clock.boot_s()
 
     async def apply(self) -> None:
         """Apply in rounds, each followed by an observation, until nothing more can be sent.
@@ -99,6 +122,9 @@ class SectionApplier:
         """
         await self._poll_tasks()
         await self.observe()
+        if self._list_ready():
+            with translate_adapter_errors("read the release"):
+                self._adapter.require_release(await self._adapter.read_release(self._deps.client))
         while ready := self._list_ready():
             if sections := {difference.section for difference in ready} - self._leases.keys():
                 # What was observed before a Lease was held may have been changed by its last holder.
@@ -146,9 +172,21 @@ class SectionApplier:
 
     async def _run_round(self, ready: Sequence[Difference]) -> bool:
         """Send the operations in batches. Return False if no further round may start."""
+        budget = PauseBudget()
         while ready and (size := min(BATCH_SIZE, self._count_free_slots())):
             batch, ready = await self._prepare(ready[:size]), ready[size:]
-            is_answered = not batch or await self._send_batch(batch)
+            try:
+                is_answered = not batch or await self._send_batch(batch)
+                budget = PauseBudget()
+            except ControllerError as error:
+                if any(item.may_be_sent for item in batch):
+                    budget = PauseBudget()
+                if not budget.spend(error):
+                    raise
+                # The unsent operations leave the journal for the pause, or a restart would take them for lost ones.
+                await self._hooks.publish()
+                await self._deps.clock.sleep(error.retry_after_s or 0.0)
+                is_answered, ready = True, [*(item.difference for item in batch if not item.may_be_sent), *ready]
             if not await self._wait_for_tasks(batch) or not is_answered or self._failures >= MAX_FAILURES:
                 return False
         return True
@@ -167,7 +205,7 @@ class SectionApplier:
             except ControllerError as error:
                 if error.reason not in _REJECTIONS:
                     raise
-                self._fail(entry_id, self._start_attempt(difference), error.message)
+                self._fail(entry_id, replace(self._start_attempt(difference), is_skipped=True), error.message)
                 continue
             submissions.append(_Submission(operation, request, difference, entry_id))
         return submissions
@@ -225,7 +263,7 @@ class SectionApplier:
             submission.may_be_sent = submission.may_be_sent and error.reason in _REJECTIONS
             if not submission.may_be_sent:
                 raise
-            self._fail(entry_id, attempts[entry_id], error.message)
+            self._fail(entry_id, replace(attempts[entry_id], is_skipped=True), error.message)
         else:
             attempts[entry_id] = self._read_receipt(attempts[entry_id], submission.operation, reply)
             self._progress.accepted[submission.operation.change] += attempts[entry_id].phase != "Unknown"
@@ -271,7 +309,8 @@ class SectionApplier:
                 continue
             state = await self._read_task(attempt.task_id)
             if state.phase == "Failed":
-                self._fail(entry_id, attempt, f"task {attempt.task_id} failed{format_error_code(state.code)}")
+                failed = replace(attempt, is_skipped=state.is_skipped, is_final=state.is_final)
+                self._fail(entry_id, failed, f"task {attempt.task_id} failed{format_error_code(state.code)}")
             else:
                 ended_s = self._get_now_s() if state.phase == "Succeeded" else 0.0
                 attempts[entry_id] = replace(attempt, phase=state.phase, ended_s=ended_s)

@@ -19,7 +19,7 @@ from gitops_ctl.network.adapters.api import NO_PARAMS, ControllerError, Paging, 
 from gitops_ctl.network.adapters.base import Adapter
 from gitops_ctl.network.worker.material import MaterialPaths, build_tls_context, read_credentials
 from gitops_ctl.network.worker.paging import read_pages
-from gitops_ctl.network.worker.transport import BeforeSend, ControllerTransport, NoCompleteReply
+from gitops_ctl.network.worker.transport import MAX_WAIT_S, BeforeSend, ControllerTransport, NoCompleteReply
 
 SESSION_LIFETIME_S: Final = 900.0
 READ_TRIES: Final = 3
@@ -44,6 +44,20 @@ def translate_adapter_errors(action: str) -> Iterator[None]:
 def format_error_code(code: str) -> str:
     """Return a product's error code as the end of a message, or nothing if it could be free text."""
     return f" (code {code})" if re.fullmatch(r"[A-Za-z0-9_-]{1,32}", code) else ""
+
+
+class PauseBudget:
+    """The time that one request may still spend on waiting for a rate limit."""
+
+    def __init__(self) -> None:
+        self._left_s = MAX_WAIT_S
+
+    def spend(self, error: ControllerError) -> bool:
+        """Return True if the request should be sent again after the pause that the error names."""
+        if error.reason != "RateLimited" or not error.retry_after_s:
+            return False
+        self._left_s -= max(1.0, error.retry_after_s)
+        return self._left_s >= 0
 
 
 @dataclass(slots=True)
@@ -92,7 +106,16 @@ class ControllerClient:
         await self.transport.close()
 
     async def get(self, path: str, params: Params = NO_PARAMS) -> Reply:
-        request, tries, may_log_in = Request("GET", path, params=params), 0, True
+        budget = PauseBudget()
+        while True:
+            try:
+                return await self._read(Request("GET", path, params=params))
+            except ControllerError as error:
+                if not budget.spend(error):
+                    raise
+
+    async def _read(self, request: Request) -> Reply:
+        tries, may_log_in = 0, True
         while True:
             session = await self._get_session()
             try:
@@ -142,7 +165,16 @@ class ControllerClient:
 
     async def _send(self, session: _Session, request: Request, before_send: BeforeSend | None = None) -> Reply:
         request = replace(request, headers={**session.headers, **(request.headers or {})})
-        return await self.transport.send(request, session.tls, before_send)
+        return await self._send_with_fallback(request, session.tls, before_send)
+
+    async def _send_with_fallback(
+        self, request: Request, tls: ssl.SSLContext, before_send: BeforeSend | None = None
+    ) -> Reply:
+        reply = await self.transport.send(request, tls, before_send)
+        if reply.status != 404 or not request.fallback_path:
+            return reply
+        second = await self.transport.send(replace(request, path=request.fallback_path), tls, before_send)
+        return reply if second.status == 404 else second
 
     def _require_success(self, reply: Reply) -> Reply:
         status, text = reply.status, f"{reply.request} returned HTTP {reply.status}"
@@ -153,7 +185,8 @@ class ControllerClient:
         if status == 403:
             raise ControllerError("Forbidden", f"{text}; give the account the permission", status=status)
         if status == 429:
-            raise ControllerError("RateLimited", f"{text}; lower spec.connection.rateLimit", status=status)
+            message = f"{text}; lower spec.connection.rateLimit"
+            raise ControllerError("RateLimited", message, status=status, retry_after_s=self.transport.pause_s)
         if status >= 500:
             raise ControllerError("Unreachable", text, status=status)
         with suppress(ControllerError), translate_adapter_errors("read an error code"):
@@ -191,7 +224,7 @@ class ControllerClient:
         return session
 
     async def _send_login(self, tls: ssl.SSLContext, request: Request) -> Reply:
-        reply = await self.transport.send(request, tls)
+        reply = await self._send_with_fallback(request, tls)
         if reply.status in (401, 403):
             raise ControllerError(
                 "AuthenticationFailed",

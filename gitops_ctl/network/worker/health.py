@@ -67,8 +67,9 @@ class ControllerMonitor:
         try:
             with translate_adapter_errors("probe the controller"):
                 self.health = Health(*(clean_text(text, 128) for text in await deps.adapter.probe(deps.client)))
-            self._probe_error = None
             self._times["lastSuccessfulConnectionTime"] = to_rfc3339(deps.clock.wall())
+            deps.adapter.require_release(self.health.controller_version)
+            self._probe_error = None
         except ControllerError as error:
             self._probe_error = error
         self._times["lastAttemptTime"] = to_rfc3339(deps.clock.wall())
@@ -181,6 +182,7 @@ class ControllerMonitor:
         else:
             is_known = self._probe_error.reason in (
                 "ManageAPIUnavailable",
+                "UnsupportedRelease",
                 "ReplyInvalid",
                 "RequestRefused",
                 "Forbidden",

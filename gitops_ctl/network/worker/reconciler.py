@@ -23,11 +23,19 @@ from gitops_ctl.network.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.network.worker.gate import ConfigRefused, read_intent_secrets, validate_config_contract
 from gitops_ctl.network.worker.health import find_spec_problem
 from gitops_ctl.network.worker.leases import LeaseLost
+from gitops_ctl.network.worker.plan.checkpoint import Checkpoint, resume_checkpoint
 from gitops_ctl.network.worker.plan.journal import decode_journal, encode_journal
 from gitops_ctl.network.worker.plan.model import DesiredState, PlanPolicy, Progress
-from gitops_ctl.network.worker.plan.operations import compute_next_check_s
+from gitops_ctl.network.worker.plan.operations import compute_next_check_s, forget_failed_pushes
 from gitops_ctl.network.worker.source import build_desired_state, fetch_source
-from gitops_ctl.network.worker.status import ConfigResult, Verdict, build_status, build_stopped_status, is_unchanged
+from gitops_ctl.network.worker.status import (
+    ConfigResult,
+    Verdict,
+    build_status,
+    build_stopped_status,
+    has_current_result,
+    is_unchanged,
+)
 from gitops_ctl.network.worker.store import ConfigStatusStore, Superseded, find_current_controller
 
 ERROR_RETRY_S: Final = 5.0
@@ -163,28 +171,51 @@ class ConfigReconciler:
     async def _run(
         self, state: _ConfigState, store: ConfigStatusStore, result: ConfigResult, is_interrupted: Callable[[], bool]
     ) -> float:
-        progress, pause_s = result.progress, 0.0
-        hooks = ApplyHooks(partial(self._publish_result, store, result, is_final=False), is_interrupted)
-        applier = SectionApplier(self._deps, state.config, progress, hooks)
+        progress, pause_s, now_s = result.progress, 0.0, self._deps.clock.wall().timestamp()
+        checkpoint = resume_checkpoint(get_str(store.status, "checkpoint"), progress.desired, store.request, now_s)
+        is_requested = store.request not in ("", get_str(store.status, "lastHandledReconcileAt"))
+        # A comparison that began before a request does not answer it, so another one follows.
+        is_answer = not is_requested or checkpoint.request == store.request
+        if is_requested and is_answer:
+            progress.journal = forget_failed_pushes(progress.journal, progress.policy)
+        publish = partial(self._publish_result, store, result, is_final=False)
+        save = partial(self._save_checkpoint, store, result, checkpoint)
+        applier = SectionApplier(
+            self._deps, state.config, progress, ApplyHooks(publish, is_interrupted, checkpoint, save)
+        )
         try:
             try:
                 if progress.policy.owned:
                     await (applier.apply() if progress.policy.applies else applier.observe())
             except ControllerError as error:
                 result, pause_s = replace(result, error=_judge_error(error, progress)), error.retry_after_s or 0.0
+                if progress.plan is None and error.reason in ("RateLimited", "Unreachable"):
+                    result = replace(result, checkpoint=checkpoint.encode())
             except LeaseLost as error:
                 result = replace(result, error=Verdict("LeaseBlocked", ConfigReason.LEASE_LOST, str(error)))
-            await self._publish_result(store, result)
+            await self._publish_result(store, result, is_final=is_answer or result.error is not None)
         except Exception:
             if progress.policy.applies:
                 await store.save_journal(encode_journal(progress.journal))
             await applier.release()
+            if progress.plan is None and checkpoint.results:
+                await store.save_checkpoint(checkpoint.encode())
             raise
         await applier.release()
-        if progress.accepted.total():
-            counts = ", ".join(f"{change} {count}" for change, count in sorted(progress.accepted.items()) if count)
-            self._emit(store.obj, "Applied", f"the controller accepted these operations: {counts}")
-        interval_s = to_seconds(state.config.spec.drift_detect_interval)
+        self._announce_writes(store.obj, progress)
+        return self._schedule(state, result, pause_s) if is_answer or result.error else ERROR_RETRY_S
+
+    async def _save_checkpoint(self, store: ConfigStatusStore, result: ConfigResult, checkpoint: Checkpoint) -> None:
+        if has_current_result(store.obj, result.progress.desired.digest):
+            await store.save_checkpoint(checkpoint.encode())
+            return
+        verdict = Verdict("Planning", ConfigReason.COMPARING, f"entries read so far: {len(checkpoint.results)}")
+        await self._publish_result(
+            store, replace(result, error=verdict, checkpoint=checkpoint.encode()), is_final=False
+        )
+
+    def _schedule(self, state: _ConfigState, result: ConfigResult, pause_s: float) -> float:
+        progress, interval_s = result.progress, to_seconds(state.config.spec.drift_detect_interval)
         if result.error or progress.unleased:
             state.retry_s = min(interval_s, state.retry_s * 2 or ERROR_RETRY_S)
             return max(state.retry_s, pause_s)
@@ -204,9 +235,14 @@ class ConfigReconciler:
         await store.write(status)
         before, ready = (get_condition(item, ConfigCondition.READY) or {} for item in (previous, status))
         reason, message = get_str(ready, "reason"), get_str(ready, "message")
-        if reason not in (get_str(before, "reason"), ConfigReason.TASK_RUNNING):
+        if reason not in (get_str(before, "reason"), ConfigReason.TASK_RUNNING, ConfigReason.COMPARING):
             log.info("config changed state", config=name, phase=status["phase"], reason=reason)
             self._emit(store.obj, reason, message)
+
+    def _announce_writes(self, obj: JsonObject, progress: Progress) -> None:
+        if progress.accepted.total():
+            counts = ", ".join(f"{change} {count}" for change, count in sorted(progress.accepted.items()) if count)
+            self._emit(obj, "Applied", f"the controller accepted these operations: {counts}")
 
     def _emit(self, obj: JsonObject, reason: str, note: str) -> None:
         is_normal = reason in ("Applied", ConfigReason.IN_SYNC)
@@ -224,5 +260,7 @@ def _is_retained(obj: JsonObject) -> bool:
 
 
 def _judge_error(error: ControllerError, progress: Progress) -> Verdict:
+    if error.reason == "UnsupportedRelease":
+        return Verdict("Failed", ConfigReason.CONTROLLER_NOT_READY, error.message)
     reason = ConfigReason.OBSERVE_FAILED if progress.plan is None else ConfigReason.APPLY_FAILED
     return Verdict("Failed", ConfigReason.UNREACHABLE if error.reason == "Unreachable" else reason, error.message)

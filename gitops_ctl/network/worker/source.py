@@ -68,6 +68,11 @@ def build_desired_state(
         unsupported.setdefault(parse_pointer(pointer)[0], []).append(pointer)
     document_digest = digest(redacted)
     return DesiredState(
+        hashed_values={
+            entry.key: cast("JsonObject", hashed)
+            for entry in (intent.entries if hashes else ())
+            if (hashed := _fill_secrets(entry.values, hashes)) != entry.values
+        },
         entries=_order_entries(intent, secrets),
         fingerprints=_fingerprint_entries(intent, adapter, hashes),
         unsupported=unsupported,

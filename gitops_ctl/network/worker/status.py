@@ -23,7 +23,7 @@ from gitops_ctl.core.conditions import Condition, Status, format_causes, format_
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.network.worker.plan.journal import Attempt, encode_journal
-from gitops_ctl.network.worker.plan.model import Difference, Progress
+from gitops_ctl.network.worker.plan.model import Difference, Plan, Progress
 
 _KEPT: Final = (
     "journal",
@@ -55,7 +55,8 @@ class ConfigResult:
 
     Attributes:
         owners: the other config that owns a section, by section.
-        error: what ended the reconcile early.
+        error: what ended the reconcile early, or why it has no result yet.
+        checkpoint: the packed progress of a comparison that has not ended.
     """
 
     config: NetworkControllerConfig
@@ -63,6 +64,7 @@ class ConfigResult:
     owners: Mapping[str, str]
     api_version: str
     error: Verdict | None = None
+    checkpoint: str = ""
 
 
 def clean_text(text: str, limit: int = MAX_MESSAGE_LENGTH) -> str:
@@ -91,13 +93,14 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
     status = dict(build_stopped_status(obj, verdict, list(_list_conditions(result, verdict)), now))
     if progress.policy.applies:
         status |= {"journal": encode_journal(progress.journal), "tasks": _list_tasks(progress)}
+    status["checkpoint"] = result.checkpoint
     status["sectionStatus"] = [_describe_section(result, name) for name in spec.managed_sections]
     if (plan := progress.plan) is not None:
         status |= {
             "controllerAPIVersion": result.api_version,
             "lastControllerCheck": to_rfc3339(now),
             "lastObservedHash": _hash_comparison(progress.desired.digest, plan.differences),
-            "drift": _list_drift(plan.differences, get_object(obj, "status"), now),
+            "drift": _list_drift(plan, get_object(obj, "status"), now),
             "driftCount": sum(len(difference.paths) or 1 for difference in plan.differences),
         }
     if progress.policy.applies and verdict.phase == "InSync":
@@ -107,6 +110,13 @@ def build_status(obj: JsonObject, result: ConfigResult, now: datetime) -> JsonOb
         status["lastAppliedHash"] = progress.desired.digest
         status["lastAppliedSourceRevision"] = spec.model_source.source_revision or ""
     return {name: value for name, value in status.items() if value not in ("", [])}
+
+
+def has_current_result(obj: JsonObject, desired_digest: str) -> bool:
+    """Return True if status has a finished comparison of this spec that does not call another document in sync."""
+    status = get_object(obj, "status")
+    is_same_spec = get_int(status, "observedGeneration") == get_int(obj, "metadata", "generation")
+    return is_same_spec and (bool(status.get("driftCount")) or status.get("lastObservedHash") == desired_digest)
 
 
 def is_unchanged(previous: JsonObject, status: JsonObject) -> bool:
@@ -199,7 +209,9 @@ def _describe_section(result: ConfigResult, name: str) -> JsonObject:
         item.phase for item in progress.journal.attempts.values() if item.kind in kinds and progress.policy.applies
     }
     unsupported = progress.desired.unsupported.get(name, ())
-    hidden = 0 if progress.policy.applies else sum(key.kind in kinds for key in progress.desired.fingerprints)
+    fingerprints = (progress.plan or progress.desired).fingerprints
+    unread = (key for key in fingerprints if not (progress.policy.applies and progress.policy.kinds[key.kind].changes))
+    hidden = sum(key.kind in kinds for key in unread)
     states: list[tuple[SectionState, object]] = [
         ("Skipped", name in result.owners or name in progress.unleased),
         ("ApplyError", "Failed" in phases),
@@ -228,22 +240,30 @@ def _hash_comparison(desired_digest: str, differences: Sequence[Difference]) -> 
     return digest([desired_digest, *(f"{item.change} {item.key} {item.paths}" for item in differences)])
 
 
-def _list_drift(differences: Sequence[Difference], previous: JsonObject, now: datetime) -> list[JsonValue]:
+def _describe_leaf(plan: Plan, difference: Difference, path: str) -> str:
+    """Name what an update changes beyond the path itself."""
+    if not difference.is_visible:
+        return "this write-only value has not been sent"
+    notes = plan.observed[difference.key].notes if path else None
+    resent = f"an update also sends {', '.join(difference.write_only)}" if difference.write_only else ""
+    return "; ".join(filter(None, ((notes or {}).get(path), resent)))
+
+
+def _list_drift(plan: Plan, previous: JsonObject, now: datetime) -> list[JsonValue]:
     names = ("resource", "path", "change")
     detected = {
         tuple(get_str(item, name) for name in names): item.get("detected") for item in get_objects(previous, "drift")
     }
-    leaves = ((difference, path) for difference in differences for path in difference.paths or ("",))
+    leaves = ((difference, path) for difference in plan.differences for path in difference.paths or ("",))
     drift: list[JsonValue] = []
     for difference, path in islice(leaves, MAX_DRIFT_ENTRIES):
         identity = (clean_text(str(difference.key), 512), clean_text(path), difference.change)
-        note = "" if difference.is_visible else "this write-only value has not been sent"
         drift.append(
             {
                 **dict(zip(names, identity, strict=True)),
                 "section": difference.section,
                 "detected": detected.get(identity) or to_rfc3339(now),
-                "message": clean_text(difference.obstacle or note),
+                "message": clean_text(difference.obstacle or _describe_leaf(plan, difference, path)),
             }
         )
     return drift

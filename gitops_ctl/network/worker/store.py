@@ -76,6 +76,14 @@ class ConfigStatusStore:
         if journal != get_str(self.status, "journal"):
             await self._swap({"journal": journal}, is_complete=False)
 
+    async def save_checkpoint(self, checkpoint: str) -> None:
+        """Store only the progress of a comparison, and keep the last result.
+
+        Raises:
+            Superseded: the config is gone, or another process has written the journal.
+        """
+        await self._swap({"journal": get_str(self.status, "journal"), "checkpoint": checkpoint}, is_complete=False)
+
     async def _swap(self, fields: JsonObject, *, is_complete: bool) -> None:
         known = (get_str(self.status, "journal"), get_str(fields, "journal"))
         path = NETWORK_CONTROLLER_CONFIG.path(self._controller.namespace, get_str(self.obj, "metadata", "name"))

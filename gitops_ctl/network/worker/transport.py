@@ -19,6 +19,10 @@ from gitops_ctl.network.adapters.api import ControllerError, Reply, Request
 BeforeSend: TypeAlias = Callable[[], Awaitable[None]]
 
 MAX_REPLY_BYTES: Final = 16 << 20
+MAX_WAIT_S: Final = 300.0
+"""How long one request waits for pauses that the controller asks for. After that it fails, so that status says so."""
+_DEFAULT_PAUSE_S: Final = 15.0
+"""After HTTP 429 without `Retry-After`."""
 _DEFAULT_RATE: Final = RateLimit(requests_per_second=5, burst=10)
 _KEEPALIVE_S: Final = 2.0
 """Short, because a write on a connection that the server has just closed has an unknown outcome."""
@@ -47,6 +51,11 @@ class ControllerTransport:
         self._paused_until_s = 0.0
         self._http: aiohttp.ClientSession | None = None
 
+    @property
+    def pause_s(self) -> float:
+        """The rest of the pause that the controller has asked for."""
+        return max(0.0, self._paused_until_s - self._clock.boot_s())
+
     async def close(self) -> None:
         if self._http is not None:
             await self._http.close()
@@ -71,17 +80,22 @@ class ControllerTransport:
                 self.counts[request.method, "error"] += 1
                 raise
         self.counts[request.method, f"{reply.status // 100}xx"] += 1
-        if reply.status in (429, 503) and (pause_s := parse_retry_after(reply.headers, now=self._clock.wall())):
-            self._paused_until_s = self._clock.boot_s() + pause_s
+        if reply.status in (429, 503):
+            pause_s = parse_retry_after(reply.headers, now=self._clock.wall())
+            if pause_s is None:
+                pause_s = _DEFAULT_PAUSE_S if reply.status == 429 else 0.0
+            self._paused_until_s = max(self._paused_until_s, self._clock.boot_s() + pause_s)
         return reply
 
     async def _wait_for_turn(self) -> None:
-        now_s = self._clock.boot_s()
-        pause_s = self._paused_until_s - now_s
-        if pause_s > self.timeout_s:
-            raise ControllerError("RateLimited", "the controller has asked for a pause", retry_after_s=pause_s)
-        if (wait_s := max(pause_s, self._bucket.reserve(now_s=now_s))) > 0:
-            await self._clock.sleep(wait_s)
+        while True:
+            if (pause_s := self.pause_s) > MAX_WAIT_S:
+                raise ControllerError("RateLimited", "the controller has asked for a pause", retry_after_s=pause_s)
+            if (wait_s := pause_s or self._bucket.reserve(now_s=self._clock.boot_s())) > 0:
+                await self._clock.sleep(wait_s)
+            # The reply to another request may have started a pause in the meantime.
+            if not pause_s and not self.pause_s:
+                return
 
     async def _exchange(self, request: Request, tls: ssl.SSLContext) -> Reply:
         headers = dict(request.headers or {})

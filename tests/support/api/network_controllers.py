@@ -86,6 +86,7 @@ def a_full_controller_config() -> dict[str, Any]:
         lastAppliedTime=MOMENT,
         lastControllerCheck=MOMENT,
         lastHandledReconcileAt="now",
+        checkpoint="1:eJwDAAAAAAE=",
         controllerAPIVersion="v1",
         lastAppliedSourceRevision="main",
         sectionStatus=[{"name": "sites", "state": "Drifted", "resourceCount": 1, "message": "1 to add"}],

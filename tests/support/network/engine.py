@@ -151,6 +151,11 @@ class EngineHarness:
         }
         await self.put(NETWORK_CONTROLLER_CONFIG, name, metadata={"finalizers": finalizers}, spec={**defaults, **spec})
 
+    async def request_reconcile(self, token: str) -> None:
+        """Do what `gitops-ctl reconcile` does."""
+        patch = {"metadata": {"annotations": {"gitops-ctl.dev/requested-at": token}}}
+        await self.admin.patch_merge(NETWORK_CONTROLLER_CONFIG.path(self.namespace, "main"), patch, manager="requests")
+
     def _build_ref(self, pointer: str) -> IntentSecretRef:
         _, section, path = pointer.split("/", 2)
         return IntentSecretRef(section=section, path=f"/{path}", source=self._aliases[pointer])

@@ -12,11 +12,14 @@ from gitops_ctl.local.simulators.controllers.sdwan.server import SdwanSimulator
 from gitops_ctl.nac.files import DirectoryFiles
 from gitops_ctl.network.adapters import sdwan
 from gitops_ctl.network.adapters.registry import AdapterRegistry
+from gitops_ctl.network.adapters.sdwan.encode import PayloadEncoder
+from gitops_ctl.network.adapters.sdwan.table import WHOLE_ITEM, Row, load_table, set_member
 from gitops_ctl.network.validation.project import load_controller_project
 from tests.support.network.engine import AdapterCase
 from tools.peers.environments import CATALYSTWAN, install_environment
 
 NORTH, SOUTH = "C8K-NORTH", "C8K-SOUTH"
+SAMPLES = {"bool": True, "ipv4": "192.0.2.1", "ipv6": "2001:db8::1", "mask": "255.0.0.0", "color": "lte", "object": {}}
 
 
 def resolve_project(directory: Path) -> AdapterCase:
@@ -42,6 +45,37 @@ def _build_example() -> AdapterCase:
 
 
 EXAMPLE = _build_example()
+
+
+def encode(kind: str, values: dict[str, Any]) -> dict[str, Any]:
+    encoder = PayloadEncoder()
+    data = encoder.encode(load_table(kind), values, "")
+    assert (encoder.problems, encoder.unsupported) == ([], [])
+    return data
+
+
+def build_sample(rows: tuple[Row, ...], variant: int, values: dict[str, Any]) -> Any:
+    """Set every key that applies. The variant chooses among words; 4 uses variables, and -1 sets only required keys."""
+    for row in rows:
+        if not row.key or not row.applies_to(values) or (variant < 0 and not row.required):
+            continue
+        value = [build_sample(row.entries, variant, {})] if row.entries else build_scalar(row, variant)
+        if row.key == WHOLE_ITEM:
+            return value
+        is_variable = variant == 4 and row.variable
+        set_member(values, tuple((row.variable if is_variable else row.key).split(".")), "v" if is_variable else value)
+        build_sample(row.append, variant, values)
+    return values
+
+
+def build_scalar(row: Row, variant: int) -> Any:
+    if not isinstance(row.type, str):
+        value = list(row.type)[variant % len(row.type)]
+    elif row.type in ("int", "number"):
+        value = row.range[1] if row.range else 7
+    else:
+        value = SAMPLES.get(row.type, "x" * int(row.range[1] if row.range else 9))
+    return [value] if row.many else ({} if value == {} else value)
 
 
 async def read_with_catalystwan(simulator: SdwanSimulator, password: str = "") -> Any:

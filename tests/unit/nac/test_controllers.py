@@ -1,6 +1,7 @@
 """`nac resolve` and `check` for the data of a network controller, with an adapter of the tests."""
 
 import json
+import re
 from pathlib import Path
 
 import pytest
@@ -50,6 +51,7 @@ class FloorAdapter(ConfigAdapter):
         floors = {f"/sites/floors/{index}": floor for index, floor in enumerate(sections["sites"]["floors"])}
         return Intent(
             problems=[Problem(f"{at}/height", "too low") for at, floor in floors.items() if floor["height"] < 1],
+            warnings=[Problem(at, "high") for at, floor in floors.items() if floor["height"] > 50],
             unsupported=[f"{at}/color" for at, floor in floors.items() if "color" in floor],
         )
 
@@ -167,6 +169,7 @@ def test_a_second_run_keeps_what_the_user_set_and_changes_nothing():
     [
         (SITES.replace("5", "0"), "error", ErrorCode.CONFIGURATION_INVALID, 6),
         (SITES.replace("width: null", "color: red"), "warning", ErrorCode.CONFIGURATION_INVALID, 7),
+        (SITES.replace("5", "51"), "warning", ErrorCode.CONFIGURATION_INVALID, 5),
         (SITES + "  fabrik: {a: 1}\n", "warning", ErrorCode.CONFIGURATION_INVALID, 8),
         (SITES.replace("width: null", "password: tulip"), "warning", ErrorCode.PLAIN_SECRET, 7),
         (SITES.replace("two", "<< floor >>"), "warning", ErrorCode.NAC_DATA_INVALID, 5),
@@ -179,6 +182,31 @@ def test_check_names_the_file_and_line_in_the_raw_data(text, severity, code, lin
     write("--controller", "campus")
     put("net/data/sites.yaml", text)
     assert (severity, code, "net/data/sites.yaml", line) in check()
+
+
+def test_a_section_that_was_taken_out_of_the_file_stays_out_and_a_new_one_is_managed(monkeypatch):
+    Path("net/data/wireless.yaml").unlink()
+    write("--controller", "campus")
+    put("net/data/wireless.yaml", WIRELESS)
+    write()
+    assert yaml.safe_load(CONFIG.read_text())["spec"]["managedSections"] == ["sites", "wireless"]
+
+    monkeypatch.setattr(FloorAdapter, "kinds", FloorAdapter.kinds[:1])
+    CONFIG.write_text(re.sub(r"(?m)^ *- wireless\n", "", CONFIG.read_text()))
+    put("net/data/sites.yaml", SITES.replace("5", "6"))
+    assert write() == 0
+    spec = yaml.safe_load(CONFIG.read_text())["spec"]
+    assert (spec["managedSections"], "secretRefs" in spec, check()) == (["sites"], False, [])
+
+
+@pytest.mark.parametrize(
+    ("source", "warnings"),
+    [("github.com/example/nac-catalystcenter", 1), ("example/nac-catalystcenter?ref=v0.4.0", 0), ("./vendored", 0)],
+)
+def test_a_module_that_is_downloaded_without_a_release_is_a_warning(source, warnings):
+    put("net/main.tf", f'module "a" {{\n source = "{source}"\n yaml_directories = ["data"]\n}}\n')
+    write("--controller", "campus")
+    assert [severity for severity, *_ in check()] == ["warning"] * warnings
 
 
 def test_two_variables_cannot_share_an_alias():

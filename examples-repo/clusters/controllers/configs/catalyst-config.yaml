@@ -1,4 +1,4 @@
-# Written by `gitops-ctl nac resolve`. Change the raw data instead of managedSections, source or secretRefs.
+# Written by `gitops-ctl nac resolve`. Change the raw data instead of source or secretRefs.
 apiVersion: config.cisco.vk/v1alpha1
 kind: NetworkControllerConfig
 metadata:

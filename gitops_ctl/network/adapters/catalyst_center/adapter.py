@@ -29,6 +29,7 @@ _ERROR_CODE: Final = re.compile(r"NC[A-Z]{2}\d{5}\b")
 class CatalystCenterAdapter(ConfigAdapter):
     """Uses the Intent API of release 2.3.7.9 and later."""
 
+    least_release = "2.3.7.9"
     kinds = (*sites.KINDS, *pools.KINDS, *settings.KINDS)
     defaults: ClassVar[JsonObject] = {
         "sites": sites.DEFAULTS,
@@ -53,6 +54,9 @@ class CatalystCenterAdapter(ConfigAdapter):
         reply = await api.get(_DEVICES_PATH, {"limit": 1, "offset": 1})
         if not isinstance(reply.json_object().get("response"), list):
             raise ControllerError("ReplyInvalid", f"the reply to {reply.request} is not a list of devices")
+        return Health(await self.read_release(api), "v1")
+
+    async def read_release(self, api: ControllerApi) -> str:
         try:
             release = (await api.get(f"{V1}/dnac-release")).json_object()
         except ControllerError as error:
@@ -60,7 +64,7 @@ class CatalystCenterAdapter(ConfigAdapter):
             if error.status not in (403, 404):
                 raise
             release = {}
-        return Health(get_str(release, "response", "installedVersion"), "v1")
+        return get_str(release, "response", "installedVersion")
 
     async def read_inventory(self, api: ControllerApi) -> Inventory:
         devices = await api.list_all(_DEVICES_PATH, PAGING)
@@ -89,7 +93,7 @@ class CatalystCenterAdapter(ConfigAdapter):
             observed |= await pools.observe_pools(api, scope.entries)
         if scope.is_complete or pools.RESERVATION in scope.kinds:
             observed |= await pools.observe_reservations(api, scope.entries, observed)
-        observed |= await settings.observe_settings(api, scope.entries, observed)
+        observed |= await settings.observe_settings(api, scope, observed)
         return observed
 
     async def build_request(

@@ -11,9 +11,9 @@ V2: Final = "/dna/intent/api/v2"
 PAGING: Final = Paging(items="response", first_offset=1)
 
 
-def build_change(collection: str, current: Observed | None, body: JsonObject | None) -> Request:
+def build_change(collection: str, current: Observed | None, body: JsonObject | None, fallback: str = "") -> Request:
     """Return the request that creates an object, replaces it or, without a body, deletes it."""
     if current is None:
         assert body is not None
-        return Request("POST", collection, body)
+        return Request("POST", collection, body, fallback_path=fallback)
     return Request("DELETE" if body is None else "PUT", join_path(collection, current.id), body)

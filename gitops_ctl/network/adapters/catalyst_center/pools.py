@@ -11,7 +11,7 @@ from ipaddress import IPv4Network, IPv6Network, ip_address, ip_network
 from typing import Any, Final
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
-from gitops_ctl.network.adapters.api import ControllerApi, Request
+from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Request
 from gitops_ctl.network.adapters.catalyst_center.client import PAGING, V1, build_change
 from gitops_ctl.network.adapters.catalyst_center.fields import (
     Field,
@@ -41,6 +41,9 @@ POOL: Final = "ip_pool"
 RESERVATION: Final = "ip_pool_reservation"
 _POOLS_PATH: Final = f"{V1}/ipam/globalIpAddressPools"
 _RESERVATIONS_PATH: Final = f"{V1}/ipam/siteIpAddressPools"
+# Some releases answer 404 or 500 at the documented paths, and Cisco's provider then uses these. See 0.4.1 and 0.5.0 in
+# https://github.com/CiscoDevNet/terraform-provider-catalystcenter/blob/6d69d5624d5a/CHANGELOG.md
+_FALLBACK_PATHS: Final = {_POOLS_PATH: f"{V1}/global-pool", _RESERVATIONS_PATH: _RESERVATIONS_PATH.removeprefix("/dna")}
 _SPACES: Final = {"": "ipV4AddressSpace", "ipv6_": "ipV6AddressSpace"}
 _COUNTERS: Final = ("totalAddresses", "unassignableAddresses", "assignedAddresses", "defaultAssignedAddresses")
 _PLACEMENT: Final = ("ip_pool", "subnet", "prefix_length")
@@ -200,11 +203,37 @@ def _build_reservation(site: Site, ipv4: _Block, ipv6: _Block | None) -> Entry:
     return Entry(Key(RESERVATION, ipv4.name), ipv4.pointer, values, tuple(needs))
 
 
+async def _list_items(api: ControllerApi, path: str) -> list[Any]:
+    try:
+        return await api.list_all(path, PAGING)
+    except ControllerError as error:
+        if error.status not in (404, 500):
+            raise
+        try:
+            return await api.list_all(_FALLBACK_PATHS[path], PAGING)
+        except ControllerError as second:
+            raise (second if second.reason == "RateLimited" else error) from None
+
+
+def _convert_older_pool(item: Values) -> Values:
+    """Return an item of `global-pool` in the shape of `globalIpAddressPools`."""
+    subnet, length = item["ipPoolCidr"].split("/")
+    space = {
+        "subnet": subnet,
+        "prefixLength": int(length),
+        "gatewayIpAddress": next(iter(item.get("gateways") or ()), None) or None,
+        "dhcpServers": item.get("dhcpServerIps"),
+        "dnsServers": item.get("dnsServerIps"),
+    }
+    pool_type = item["ipPoolType"].capitalize()
+    return {"id": item["id"], "name": item["ipPoolName"], "poolType": pool_type, "addressSpace": space}
+
+
 async def observe_pools(api: ControllerApi, entries: Mapping[Key, Entry]) -> dict[Key, Observed]:
     """Read all global pools."""
-    items: list[Any] = await api.list_all(_POOLS_PATH, PAGING)
     observed = {}
-    for item in items:
+    for listed in await _list_items(api, _POOLS_PATH):
+        item = _convert_older_pool(listed) if "ipPoolCidr" in listed else listed
         key, space = Key(POOL, item["name"]), item["addressSpace"]
         values = decode_members(space, _SPACE, entries[key].values if key in entries else {})
         values |= {"type": item["poolType"], "ip_pool_cidr": f"{values.pop('subnet')}/{values.pop('prefix_length')}"}
@@ -217,9 +246,8 @@ async def observe_reservations(
 ) -> dict[Key, Observed]:
     """Read all reservations. `parents` holds the sites and the pools."""
     keys = {parent.id: key for key, parent in parents.items()}
-    items: list[Any] = await api.list_all(_RESERVATIONS_PATH, PAGING)
     observed: dict[Key, Observed] = {}
-    for item in items:
+    for item in await _list_items(api, _RESERVATIONS_PATH):
         key = Key(RESERVATION, item["name"])
         declared = entries[key].values if key in entries else {}
         reservation = _decode_reservation(item, declared, keys)
@@ -261,7 +289,8 @@ def build_pool_request(operation: Operation, observed: Mapping[Key, Observed]) -
     if operation.key.kind == POOL:
         subnet, length = str(values["ip_pool_cidr"]).split("/")
         declared = encode_members({**values, "subnet": subnet, "prefix_length": int(length)}, _SPACE)
-        return build_change(path, current, {**body, "addressSpace": _copy_space(raw, "addressSpace") | declared})
+        body["addressSpace"] = _copy_space(raw, "addressSpace") | declared
+        return build_change(path, current, body, _FALLBACK_PATHS[path])
     body["siteId"] = observed[operation.needs[0]].id
     for prefix, member in _SPACES.items():
         space = _copy_space(raw, member)
@@ -271,7 +300,7 @@ def build_pool_request(operation: Operation, observed: Mapping[Key, Observed]) -
             space |= {**encode_members(declared, _SPACE), "globalPoolId": observed[Key(POOL, declared["ip_pool"])].id}
         if space:
             body[member] = space
-    return build_change(path, current, body)
+    return build_change(path, current, body, _FALLBACK_PATHS[path])
 
 
 def _copy_space(raw: JsonObject, member: str) -> Values:

@@ -7,7 +7,7 @@ whether the site sets or inherits them. The API has one request per site and set
 from collections.abc import Iterable, Mapping
 from typing import Final, NamedTuple
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, join_path
 from gitops_ctl.network.adapters.catalyst_center.client import V1
@@ -29,7 +29,7 @@ from gitops_ctl.network.adapters.catalyst_center.fields import (
     to_text,
 )
 from gitops_ctl.network.adapters.catalyst_center.sites import Site
-from gitops_ctl.network.adapters.model import Entry, EntryKind, Intent, Key, Observed, Problem
+from gitops_ctl.network.adapters.model import Entry, EntryKind, Intent, Key, Observed, ObserveScope, Problem
 
 TELEMETRY_DEFAULTS: Final[JsonObject] = {
     "wired_data_collection": True,
@@ -145,34 +145,48 @@ def _read_profiles(intent: Intent, section: JsonObject, profile: str) -> dict[st
 
 
 async def observe_settings(
-    api: ControllerApi, entries: Mapping[Key, Entry], sites: Mapping[Key, Observed]
+    api: ControllerApi, scope: ObserveScope, sites: Mapping[Key, Observed]
 ) -> dict[Key, Observed]:
     """Read the declared settings of the sites that exist."""
 
-    async def fetch(entry: Entry) -> tuple[Entry, JsonObject]:
+    async def fetch(entry: Entry) -> tuple[Key, Observed]:
         path = f"{join_path(f'{V1}/sites', sites[entry.needs[0]].id)}/{_SETTINGS[entry.key.kind].resource}"
         response = (await api.get(path, {"_inherited": "true"})).json_object().get("response")
         if not isinstance(response, Mapping):
             raise ControllerError("ReplyInvalid", f"the reply to GET {path} has no settings")
-        return entry, response
+        decode = _decode_aaa if entry.key.kind == "aaa" else _decode_setting
+        observed = decode(response, entry)
+        if scope.on_read is not None:
+            await scope.on_read(entry.key, observed)
+        return entry.key, observed
 
-    declared = (entry for key, entry in entries.items() if key.kind in _SETTINGS and entry.needs[0] in sites)
-    replies = await map_bounded(fetch, declared, width=_READERS)
-    return {entry.key: Observed("", _decode_setting(response, entry)) for entry, response in replies}
+    declared = (entry for key, entry in scope.entries.items() if key.kind in _SETTINGS and key not in scope.finished)
+    return dict(await map_bounded(fetch, (entry for entry in declared if entry.needs[0] in sites), width=_READERS))
 
 
-def _decode_setting(response: JsonObject, entry: Entry) -> Values:
-    if entry.key.kind == "aaa":
-        return {
-            role: decode_members(get_object(response, member), _AAA_SERVER, get_object(entry.values, role))
-            for role, member in _AAA_ROLES.items()
-        }
+def _decode_aaa(response: JsonObject, entry: Entry) -> Observed:
+    values: Values = {
+        role: decode_members(get_object(response, member), _AAA_SERVER, get_object(entry.values, role))
+        for role, member in _AAA_ROLES.items()
+    }
+    # While clients have a server too, TACACS for the network reads back as RADIUS:
+    # https://github.com/CiscoDevNet/terraform-provider-catalystcenter/pull/266
+    is_unreliable = (
+        values["network_aaa"].get("protocol") == "RADIUS" and "protocol" in values["client_and_endpoint_aaa"]
+    )
+    if is_unreliable and get_str(entry.values, "network_aaa", "protocol") == "TACACS":
+        values["network_aaa"]["protocol"] = "TACACS"
+        return Observed("", values, hidden=(("network_aaa", "protocol"),))
+    return Observed("", values)
+
+
+def _decode_setting(response: JsonObject, entry: Entry) -> Observed:
     members = _flatten(response)
     if f"{_COLLECTOR}.collectorType" in members:
         members[f"{_COLLECTOR}.isBuiltin"] = members[f"{_COLLECTOR}.collectorType"] == "Builtin"
     if members.get("banner.type") == "Builtin":
         members.pop("banner.message", None)
-    return decode_members(members, _SETTINGS[entry.key.kind].table, entry.values)
+    return Observed("", decode_members(members, _SETTINGS[entry.key.kind].table, entry.values))
 
 
 def _flatten(node: JsonObject, prefix: str = "") -> Values:

@@ -47,6 +47,8 @@ _METERS: Final = {"meters": 1.0, "feet": 0.3048}
 _DIMENSIONS: Final = ("width", "length", "height")
 REFERENCES: Final = ("ip_pools_reservations", "network_settings")
 _READ_ATTEMPTS: Final = 3
+# https://github.com/CiscoDevNet/terraform-provider-catalystcenter/issues/327
+_NO_LOCATION: Final = "Catalyst Center creates a building only with an address, or with both latitude and longitude"
 
 
 def _to_path(value: JsonValue) -> str:
@@ -117,11 +119,18 @@ def parse_sites(intent: Intent, sections: JsonObject) -> list[Site]:
             key = ROOT if (kind, name, parent) == (*ROOT, ROOT) else Key(kind, f"{parent.name}/{name}")
             if key != ROOT:
                 entries.append(Entry(key, pointer, values, (parent,)))
+            if kind == "building" and not _has_location(values):
+                # Not an error: a building that exists keeps its location if the document omits it.
+                intent.warnings.append(Problem(pointer, _NO_LOCATION))
             if "ip_pools_reservations" in node or "network_settings" in node:
                 referring.append(Site(key, pointer, node))
     intent.problems += _check_hierarchy(entries)
     intent.entries += entries
     return referring
+
+
+def _has_location(values: JsonObject) -> bool:
+    return bool(str(values.get("address", "")).strip()) or {"latitude", "longitude"} <= values.keys()
 
 
 def _check_hierarchy(entries: list[Entry]) -> Iterator[Problem]:
@@ -169,8 +178,8 @@ def _decode_site(item: Values, entry: Entry) -> JsonObject:
     if entry.key.kind == "floor":
         # The unit is not a property of a floor: a reply uses the controller's display setting.
         unit = str(entry.values.get("units_of_measure", "feet"))
-        if (sent := item.get("unitsOfMeasure", "feet")) != unit:
-            item = {**item, "unitsOfMeasure": unit}
+        sent, item = item.get("unitsOfMeasure", "feet"), {**item, "unitsOfMeasure": unit}
+        if sent != unit:
             for name in _DIMENSIONS:
                 with suppress(KeyError, TypeError):
                     item[name] = float(item[name]) * _METERS[sent] / _METERS[unit]
@@ -183,7 +192,9 @@ def build_site_request(operation: Operation, observed: Mapping[Key, Observed]) -
     if operation.change == "Delete":
         return build_change(row.path, current, None)
     (parent,) = operation.needs
-    values = {**get_object(DEFAULTS, row.plural), **(current.values if current else {}), **operation.values}
+    if operation.key.kind == "building" and current is None and not _has_location(operation.values):
+        raise ControllerError("RequestRefused", _NO_LOCATION)
+    values = {**(current.values if current else get_object(DEFAULTS, row.plural)), **operation.values}
     name = operation.key.name.removeprefix(f"{parent.name}/")
     body = {"parentId": observed[parent].id, "name": name, **encode_members(values, row.table)}
     return build_change(row.path, current, body)

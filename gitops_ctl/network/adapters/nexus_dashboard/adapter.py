@@ -34,7 +34,8 @@ class NexusDashboardAdapter(AdoptingAdapter):
             "userName": credentials["username"],
             "userPasswd": credentials["password"],
         }
-        reply = await send(Request("POST", "/api/v1/infra/login", body))
+        # Releases before 4.2.1 have only the second path: https://github.com/CiscoDevNet/ansible-nd/pull/282
+        reply = await send(Request("POST", "/api/v1/infra/login", body, fallback_path="/login"))
         result = reply.json_object() if reply.body.strip() else {}
         token = get_str(result, "token") or get_str(result, "jwttoken") or reply.cookies.get("AuthCookie")
         if not token or not token.isprintable():

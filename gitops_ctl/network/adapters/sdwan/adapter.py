@@ -4,7 +4,7 @@ import re
 from collections.abc import Collection, Mapping
 from typing import ClassVar, Final
 
-from gitops_ctl.core.json_value import JsonObject, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
 from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, Reply, Request, Send, join_path
 from gitops_ctl.network.adapters.base import ConfigAdapter
 from gitops_ctl.network.adapters.model import (
@@ -30,6 +30,7 @@ _SYSTEM_NAMES: Final = {feature.key: {"name": feature.key} for feature in model.
 class SdwanAdapter(ConfigAdapter):
     """Manages feature profiles, configuration groups and the routers of sites."""
 
+    least_release = "20.15"
     kinds = model.KINDS
     # Only the profile tells which variables are secret, and it may be in another document.
     private_keys = frozenset({"cli_configuration", "device_variables"})
@@ -75,8 +76,10 @@ class SdwanAdapter(ConfigAdapter):
         return get_str(reply.json_object(), "error", "code")
 
     async def probe(self, api: ControllerApi) -> Health:
-        server = (await api.get("/dataservice/client/server")).json_object()
-        return Health(get_str(server, "data", "platformVersion"), "v1")
+        return Health(await self.read_release(api), "v1")
+
+    async def read_release(self, api: ControllerApi) -> str:
+        return get_str((await api.get("/dataservice/client/server")).json_object(), "data", "platformVersion")
 
     async def read_inventory(self, api: ControllerApi) -> Inventory:
         devices = await read_list(api, "/dataservice/device", "data")
@@ -109,14 +112,24 @@ class SdwanAdapter(ConfigAdapter):
     async def poll_task(self, api: ControllerApi, task_id: str) -> TaskState:
         reply = await api.find(join_path("/dataservice/device/action/status", task_id))
         task = reply.json_object() if reply else {}
-        if "failure" in get_str(task, "validation", "status").lower():
-            return TaskState("Failed", "ValidationFailure")
+        validation, routers = get_object(task, "validation"), get_objects(task, "data")
+        is_invalid = "failure" in get_str(validation, "status").lower()
         status = get_str(task, "summary", "status").lower()
-        if status != "done":
+        if status != "done" and not is_invalid:
             return TaskState("Running" if status == "in_progress" else "Unknown")
-        if any("failure" in get_str(router, "statusId").lower() for router in get_objects(task, "data")):
-            return TaskState("Failed", "DeviceFailure")
-        return TaskState("Succeeded")
+        if any(map(_is_skipped, (validation, *routers))):
+            return TaskState("Failed", "DeviceBusy", is_skipped=True)
+        if is_invalid:
+            return TaskState("Failed", "ValidationFailure")
+        if any("failure" in get_str(router, "statusId").lower() for router in routers):
+            return TaskState("Failed", "DeviceFailure", is_final=True)
+        return TaskState("Succeeded") if routers else TaskState("Failed", "NoDeviceReached", is_skipped=True)
+
+
+def _is_skipped(result: JsonObject) -> bool:
+    """Only its log tells that a task left out a busy router: https://github.com/CiscoDevNet/terraform-provider-sdwan/pull/586."""
+    is_logged = "operation is already in progress" in str(result.get("activity")).lower()
+    return is_logged or get_str(result, "statusId").lower() == "skipped"
 
 
 def _is_page(reply: Reply) -> bool:

@@ -2,22 +2,36 @@
 
 The result has every key of the table, with None for those that are not set, so that a setting which someone adds on
 the Manager is a difference. A declared feature is encoded and decoded again, which gives both sides the same spelling.
+A member leaves the payload only if a write of the result would keep its value. What remains is `OTHER_SETTINGS`.
 """
 
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
 from gitops_ctl.network.adapters.sdwan.model import SECRET
-from gitops_ctl.network.adapters.sdwan.table import ABSENT, WHOLE_ITEM, Row, get_member, get_value, load_table
+from gitops_ctl.network.adapters.sdwan.table import (
+    ABSENT,
+    WHOLE_ITEM,
+    Row,
+    get_member,
+    get_value,
+    load_table,
+    set_member,
+)
 
 OTHER_SETTINGS: Final = "other_settings"
-"""The key that lists the settings of a payload which no row covers. An update removes them."""
+"""The key that lists the settings of a payload which no row covers. An update resets them."""
+_CHANGED: Final = True
+"""Takes the place of a member that a write would change. Like any bare value, it is listed as a setting."""
+_COVERED: Final = "(covered)"
+"""The key that marks the items of a list which rows have read."""
 
 
 def decode_feature(kind: str, payload: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of a feature."""
     data = _copy_normalized(payload["data"])
     values = _decode_rows(load_table(kind), data, {})
+    del data[_COVERED]
     values[OTHER_SETTINGS] = sorted(set(_list_settings(data, ()))) or None
     return {"name": payload["name"], "description": payload.get("description") or "", **values}
 
@@ -36,17 +50,30 @@ def _copy_normalized(node: Any) -> Any:
 
 def _decode_rows(rows: tuple[Row, ...], data: dict[str, Any], values: dict[str, Any]) -> Any:
     """Move what the rows cover from `data` to `values`."""
+    data[_COVERED] = True
     for row in rows:
         if row.key == WHOLE_ITEM:
             return _read_value(row, _take(data, row.to))
         if not row.key:
-            if row.applies_to(values) and not row.empty and (row.value is ABSENT or _is_present(row, data)):
-                _take(data, row.to)
+            if row.applies_to(values) and not row.empty:
+                _check_fixed(row, data)
         elif not row.to:
             values[row.key] = _select_word(row, rows, data)
         elif row.applies_to(values):
             _decode_row(row, data, values)
     return values
+
+
+def _check_fixed(row: Row, data: dict[str, Any]) -> None:
+    """Take a member that no key can set, and put a mark in its place if a write would change it."""
+    leaf = _take(data, row.to)
+    option, value = get_member(leaf, ("optionType",)), get_member(leaf, ("value",))
+    if leaf is None or (option == "default" and (value is None or row.default in (None, ABSENT))):
+        is_kept = row.value is ABSENT or row.default is not ABSENT or value == row.value
+    else:
+        is_kept = option in ("global", "default") and value == (row.default if row.value is ABSENT else row.value)
+    if not is_kept:
+        set_member(data, row.to, _CHANGED)
 
 
 def _decode_row(row: Row, data: dict[str, Any], values: dict[str, Any]) -> None:
@@ -58,12 +85,16 @@ def _decode_row(row: Row, data: dict[str, Any], values: dict[str, Any]) -> None:
         _store(values, row.key, item is not None)
         if item is not None:
             _decode_rows(row.append, item, values)
-    elif not _is_inside_missing_object(row, values):
+    elif _is_inside_missing_object(row, values):
+        _check_fixed(row, data)
+    else:
         leaf = _take(data, row.to)
         _store(values, row.key, _read_value(row, leaf))
+        is_variable = get_member(leaf, ("optionType",)) == "variable"
         if row.variable:
-            is_variable = get_member(leaf, ("optionType",)) == "variable"
             _store(values, row.variable, leaf["value"].strip("{}") if is_variable else None)
+        elif is_variable:
+            set_member(data, row.to, _CHANGED)
 
 
 def _is_inside_missing_object(row: Row, values: dict[str, Any]) -> bool:
@@ -73,9 +104,11 @@ def _is_inside_missing_object(row: Row, values: dict[str, Any]) -> bool:
 def _read_value(row: Row, leaf: Any) -> Any:
     if row.type == "cli":
         return leaf
-    if get_member(leaf, ("optionType",)) != "global":
+    option, value = get_member(leaf, ("optionType",)), get_member(leaf, ("value",))
+    # A payload keeps the default of the release or tool that wrote it, such as 60 for the OMP hold time, which is now 300.
+    is_other_default = option == "default" and row.default not in (ABSENT, None, value)
+    if value is None or not (option == "global" or is_other_default):
         return None
-    value = leaf.get("value")
     if row.type == "object":
         return {} if value is True else None
     if isinstance(row.type, dict):
@@ -109,9 +142,11 @@ def _store(values: dict[str, Any], key: str, value: Any) -> None:
 def _list_settings(node: Any, path: tuple[str, ...]) -> Iterator[str]:
     if isinstance(node, list):
         for item in node:
-            yield from _list_settings(item, path)
+            # An item that no row covers is a setting even if it has only defaults.
+            is_covered = isinstance(item, dict) and item.pop(_COVERED, False)
+            yield from [*_list_settings(item, path)] or ([] if is_covered else [".".join(path)])
     elif isinstance(node, dict) and "optionType" not in node:
         for key, value in node.items():
             yield from _list_settings(value, (*path, key))
-    elif isinstance(node, dict) and node["optionType"] != "default":
+    elif node and get_member(node, ("optionType",)) != "default":
         yield ".".join(path)

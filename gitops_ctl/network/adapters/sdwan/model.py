@@ -6,6 +6,8 @@ from typing import Final
 
 from gitops_ctl.network.adapters.model import EntryKind, Key
 
+SOLUTION: Final = "sdwan"
+"""The Manager also lists the groups of other solutions, such as SD-Routing."""
 GROUP: Final = "configuration_group"
 GROUP_STATUS: Final = "group_status"
 """Reported only: whether every router of a group, declared or not, has its latest revision."""
@@ -106,7 +108,7 @@ KINDS: Final = (
     *(EntryKind(kind, "feature_profiles") for kind in PROFILES),
     *(EntryKind(kind, "feature_profiles", write_only=frozenset({SECRET})) for kind in FEATURES),
     EntryKind(OTHER_FEATURE, "feature_profiles", changes=frozenset()),
-    EntryKind(GROUP, "configuration_groups"),
+    EntryKind(GROUP, "configuration_groups", immutable=frozenset({"solution"})),
     EntryKind(GROUP_STATUS, "configuration_groups", changes=frozenset()),
     EntryKind(ROUTER, "sites"),
     EntryKind(VARIABLES, "sites", changes=frozenset({"Add", "Update"}), write_only=frozenset({SECRET})),

@@ -5,15 +5,16 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from gitops_ctl.network.adapters.api import ControllerApi, ControllerError, join_path
-from gitops_ctl.network.adapters.model import Key, Observed, ObserveScope
+from gitops_ctl.network.adapters.model import Key, LeafPath, Observed, ObserveScope
 from gitops_ctl.network.adapters.sdwan import model
-from gitops_ctl.network.adapters.sdwan.decode import decode_feature
+from gitops_ctl.network.adapters.sdwan.decode import OTHER_SETTINGS, decode_feature
 from gitops_ctl.network.adapters.sdwan.model import FeatureType, ProfileType
-from gitops_ctl.network.adapters.sdwan.scalars import format_scalar
+from gitops_ctl.network.adapters.sdwan.scalars import format_variable
 
 GROUPS_PATH: Final = "/dataservice/v1/config-group"
 # The API's name of the one variable that Network as Code spells differently.
 API_VARIABLE_NAMES: Final = {"region_id": "region-id"}
+_CIPHERTEXT: Final = "$crypt_cluster"
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +31,10 @@ class RouterState:
     is_up_to_date: bool
     is_pending: bool
     is_in_sync: bool
+
+    @property
+    def needs_deploy(self) -> bool:
+        return not (self.is_up_to_date or self.is_pending)
 
 
 async def read_list(api: ControllerApi, path: str, member: str = "") -> list[Any]:
@@ -85,11 +90,14 @@ class ManagerObserver:
                 continue
             key = found.build_key(parent, parcel["payload"]["name"])
             path = join_path(f"{self._observed[parent].raw}/{found.path}", parcel["parcelId"])
-            values = {}
-            if key in self._scope.entries:
+            observed = Observed(parcel["parcelId"], {}, (parent,), path)
+            if entry := self._scope.entries.get(key):
                 feature: Any = (await self._api.get(path)).json_object()
                 values = decode_feature(found.kind, feature["payload"])
-            self._add(key, Observed(parcel["parcelId"], values, (parent,), path))
+                _set_values(observed, values, entry.values)
+                if others := values[OTHER_SETTINGS]:
+                    observed.notes = {f"/{OTHER_SETTINGS}": f"an update resets {', '.join(others)}"}
+            self._add(key, observed)
             keys += [key, *await self._read_features(found.children, parcel.get("subparcels") or [], key)]
         return keys
 
@@ -98,6 +106,7 @@ class ManagerObserver:
         profiles = [Key(f"{profile['type']}_profile", profile["name"]) for profile in group.get("profiles") or ()]
         names = {kind: ",".join(item.name for item in profiles if item.kind == kind) or None for kind in model.PROFILES}
         values = {"description": group.get("description") or "", **names}
+        values["solution"] = group.get("solution") or model.SOLUTION
         needs = [item for item in profiles if item.kind in names]
         # A profile that has left the document must keep its features for as long as a group uses it.
         needs += [part for item in needs if item not in self._scope.entries for part in self._features.get(item, ())]
@@ -126,7 +135,8 @@ class ManagerObserver:
         for device in await read_list(self._api, f"{path}/device/variables", "devices"):
             if entry := declared.get(device["device-id"]):
                 current = {item["name"]: item["value"] for item in device["variables"] if item.get("value") is not None}
-                self._observed[entry.key] = Observed("", _format_variables(current, entry.values), raw=current)
+                observed = self._observed[entry.key] = Observed("", {}, raw=current)
+                _set_values(observed, _format_variables(current, entry.values), entry.values)
 
     def _add_states(self) -> None:
         """Add the declared entries that describe a state and not an object, so they are never missing."""
@@ -138,7 +148,7 @@ class ManagerObserver:
                 self._observed[key] = Observed("", {"up_to_date": state.is_up_to_date, "in_sync": state.is_in_sync})
             elif key.kind == model.DEPLOYMENT:
                 states = {need.name: self._get_state(need.name) for need in entry.needs if need.kind == model.ROUTER}
-                deployed = {name: state.is_up_to_date or state.is_pending for name, state in states.items()}
+                deployed = {name: not state.needs_deploy for name, state in states.items()}
                 self._observed[key] = Observed("", {"deployed": deployed})
 
     def _get_state(self, chassis: str) -> RouterState:
@@ -155,6 +165,38 @@ def _format_variables(current: Mapping[str, Any], declared: Mapping[str, Any]) -
     for name, wanted in declared.items():
         value = current.get(API_VARIABLE_NAMES.get(name, name))
         if value is not None:
-            text = [format_scalar(item) for item in value] if isinstance(value, list) else format_scalar(value)
+            text = format_variable(value, wanted)
             values[name] = {model.SECRET: text} if isinstance(wanted, Mapping) else text
     return values
+
+
+def _set_values(observed: Observed, values: dict[str, Any], declared: Mapping[str, Any]) -> None:
+    """Store the values, with the declared one wherever the Manager has encrypted it.
+
+    Only the reply tells which those are, because the feature that uses a variable may be in another document:
+    https://github.com/CiscoDevNet/terraform-provider-sdwan/commit/5f4d5e423a91
+    """
+    hidden: list[LeafPath] = []
+
+    def reveal(found: Any, wanted: Any, path: LeafPath) -> Any:
+        if found == wanted:
+            return found
+        if isinstance(found, dict) and isinstance(wanted, Mapping) and model.SECRET not in wanted:
+            return {name: reveal(child, wanted.get(name), (*path, name)) for name, child in found.items()}
+        if isinstance(found, list) and isinstance(wanted, list) and len(found) == len(wanted):
+            return [reveal(child, wanted[index], (*path, index)) for index, child in enumerate(found)]
+        if isinstance(found, str) and isinstance(wanted, (str, list)) and _may_stand_for(found, str(wanted)):
+            hidden.append(path)
+            return wanted
+        return found
+
+    observed.values = reveal(values, declared, ())
+    observed.hidden = tuple(hidden)
+
+
+def _may_stand_for(found: str, wanted: str) -> bool:
+    """Return True for a ciphertext, or for a text that differs only in words which are ciphertexts."""
+    words, wanted_words = found.split(), wanted.split()
+    if _CIPHERTEXT not in found.lower() or len(words) not in (1, len(wanted_words)):
+        return False
+    return all(word == other or _CIPHERTEXT in word.lower() for word, other in zip(words, wanted_words, strict=False))

@@ -13,7 +13,7 @@ from gitops_ctl.network.adapters.sdwan import model
 from gitops_ctl.network.adapters.sdwan.decode import decode_feature
 from gitops_ctl.network.adapters.sdwan.encode import PayloadEncoder
 from gitops_ctl.network.adapters.sdwan.model import FeatureType
-from gitops_ctl.network.adapters.sdwan.scalars import InvalidValueError, format_scalar, parse_boolean
+from gitops_ctl.network.adapters.sdwan.scalars import InvalidValueError, format_scalar, format_variable, parse_boolean
 from gitops_ctl.network.adapters.sdwan.table import load_table
 
 _NAME: Final = re.compile(r'[^&<>! "\x00-\x1f]{1,128}')
@@ -26,6 +26,10 @@ _DEPLOY_FLAGS: Final = ("configuration_group_deploy", "policy_group_deploy")
 _ASSOCIATION_KEYS: Final = ("topology_label", "device_template")
 _HOLD: Final = "it has unsupported keys, which a write would leave out"
 _HOLD_DEPLOY: Final = "its profiles have unsupported keys, so the routers would get an incomplete configuration"
+_GROUP_RULE: Final = (
+    "names a server group that this feature does not have; set group_name on the group, "
+    "which is otherwise named tacacs-<vpn> or radius-<vpn> as in module 1.4.0"
+)
 
 
 @dataclass(slots=True)
@@ -111,6 +115,8 @@ class DocumentParser:
             self._report(f"{pointer}/tunnel_interface", "ipsec_encapsulation or gre_encapsulation must be true")
         payload = {"name": name, "description": self._read_text(feature, "description", pointer), "data": data}
         values = decode_feature(feature_type.kind, payload)
+        if feature_type.kind == "system_aaa" and not encoder.problems:
+            self._intent.problems += _check_server_groups(values, pointer)
         self._add(Entry(key, pointer, values, (parent,), _HOLD if encoder.unsupported else ""))
         content.include(_Content([key], encoder.required_variables, encoder.secret_variables, not encoder.unsupported))
         self._parse_features(feature_type.children, feature, pointer, key, content)
@@ -124,7 +130,7 @@ class DocumentParser:
         for profile in profiles:
             content.include(self._find_content(profile, f"{pointer}/{profile.kind}", "feature_profiles"))
         self._contents[key] = content
-        values = {"description": self._read_text(group, "description", pointer), **names}
+        values = {"description": self._read_text(group, "description", pointer), "solution": model.SOLUTION, **names}
         self._add(Entry(key, pointer, values, profiles, _HOLD if unsupported else ""))
         self._add(Entry(Key(model.GROUP_STATUS, key.name), pointer, {"routers_up_to_date": True}))
 
@@ -173,7 +179,7 @@ class DocumentParser:
         values: dict[str, Any] = {}
         for name, value in (variables or {}).items():
             try:
-                text = [format_scalar(item) for item in value] if isinstance(value, list) else format_scalar(value)
+                text = format_variable(value)
             except InvalidValueError:
                 self._report(pointer + format_pointer((name,)), "must be a single value or a list of them")
                 continue
@@ -223,3 +229,20 @@ class DocumentParser:
 
     def _report(self, pointer: str, message: str) -> None:
         self._intent.problems.append(Problem(pointer, message))
+
+
+def _check_server_groups(aaa: Mapping[str, Any], pointer: str) -> Iterator[Problem]:
+    """Find references to a server group that does not exist, which can lock everyone out of a router."""
+    names = {"local"}
+    for key in ("radius_groups", "tacacs_groups"):
+        for index, group in enumerate(aaa[key]):
+            if group["group_name"] in names:
+                yield Problem(f"{pointer}/{key}/{index}", "another server group has the same name; set group_name")
+            names.add(group["group_name"])
+    references = {"auth_order": aaa["auth_order"]}
+    for key in ("accounting_rules", "authorization_rules"):
+        references |= {f"{key}/{index}/groups": rule["groups"] for index, rule in enumerate(aaa[key])}
+    for place, items in references.items():
+        for index, name in enumerate(items):
+            if name not in names and not contains_secret(name):
+                yield Problem(f"{pointer}/{place}/{index}", f"{place.partition('/')[0]} {_GROUP_RULE}")

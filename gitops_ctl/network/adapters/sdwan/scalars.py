@@ -4,6 +4,7 @@ import ipaddress
 import math
 import re
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from typing import Final
 
 from gitops_ctl.core.json_value import JsonScalar
@@ -32,6 +33,21 @@ def format_scalar(value: object) -> str:
     if isinstance(value, (str, int, float)):
         return str(value)
     raise InvalidValueError("must be a single value")
+
+
+def format_variable(value: object, wanted: object = None) -> str | list[str]:
+    """Return the text of a device variable. A number is spelled as in `wanted` if that is the same number."""
+    if isinstance(value, list):
+        items = wanted if isinstance(wanted, list) and len(wanted) == len(value) else [None] * len(value)
+        return [_format_like(item, other) for item, other in zip(value, items, strict=True)]
+    return _format_like(value, wanted)
+
+
+def _format_like(value: object, wanted: object) -> str:
+    with suppress(InvalidValueError):
+        if type(value) in (int, float) and isinstance(wanted, str) and parse_number(wanted) == value:
+            return wanted
+    return format_scalar(value)
 
 
 def parse_boolean(text: str) -> bool:

@@ -24,7 +24,8 @@ class Row:
     """One key of the model, or one member of a payload, or both.
 
     Attributes:
-        key: the dotted path in the model. A row without one sends `value`, `default` or an `empty` list.
+        key: the dotted path in the model. A row without one sends `value`, `default` or an `empty` list. With both
+            `value` and `default`, it sends the value, and a payload that leaves the member unset is not drift.
         to: the path in the payload. A row without one only selects other rows through their `when`.
         type: the name of a type in `scalars.py`, or `object` for a mapping whose presence is sent as true, or the
             allowed words, or a mapping from each allowed word to the word that is sent.

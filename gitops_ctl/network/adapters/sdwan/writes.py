@@ -10,10 +10,15 @@ from gitops_ctl.network.adapters.model import Key, Observed, Operation
 from gitops_ctl.network.adapters.sdwan import model
 from gitops_ctl.network.adapters.sdwan.encode import PayloadEncoder
 from gitops_ctl.network.adapters.sdwan.observe import API_VARIABLE_NAMES, GROUPS_PATH
-from gitops_ctl.network.adapters.sdwan.scalars import InvalidValueError, parse_boolean, parse_integer, parse_number
+from gitops_ctl.network.adapters.sdwan.scalars import (
+    InvalidValueError,
+    format_variable,
+    parse_boolean,
+    parse_integer,
+    parse_number,
+)
 from gitops_ctl.network.adapters.sdwan.table import get_member, load_table
 
-_SOLUTION: Final = "sdwan"
 _VARIABLE_PARSERS: Final[Mapping[str, Callable[[str], JsonScalar]]] = {
     "string": str,
     "integer": parse_integer,
@@ -63,7 +68,7 @@ async def _build_group(api: ControllerApi, operation: Operation, observed: Mappi
     return {
         "name": operation.key.name,
         "description": operation.values["description"],
-        "solution": _SOLUTION,
+        "solution": model.SOLUTION,
         "profiles": [{"id": profile_id} for profile_id in ids],
         **({"topology": current["topology"]} if current.get("topology") else {}),
     }
@@ -84,13 +89,14 @@ async def _build_variables(api: ControllerApi, operation: Operation, observed: M
     values = dict(observed[operation.key].raw)
     for key, declared in operation.values.items():
         name = API_VARIABLE_NAMES.get(key, key)
+        current = values.get(name)
         if isinstance(declared, Mapping):
             values[name] = _convert_variable(declared[model.SECRET], types.get(name, "string"))
-        else:
-            values[name] = _convert_variable(declared, types.get(name, ""))
+        elif current is None or format_variable(current, declared) != declared:
+            values[name] = _convert_variable(declared, types.get(name, "string" if isinstance(current, str) else ""))
     variables = [{"name": name, "value": value} for name, value in values.items()]
     device: dict[str, Any] = {"device-id": operation.key.name, "variables": variables}
-    return Request("PUT", path, {"solution": _SOLUTION, "devices": [device]})
+    return Request("PUT", path, {"solution": model.SOLUTION, "devices": [device]})
 
 
 async def _read_variable_types(api: ControllerApi, path: str) -> dict[str, str]:
@@ -112,12 +118,15 @@ def _convert_variable(text: Any, type_name: str) -> Any:
         return [_convert_variable(item, type_name) for item in text]
     for candidate in (type_name,) if type_name in _VARIABLE_PARSERS else ("integer", "boolean"):
         with suppress(InvalidValueError):
-            return _VARIABLE_PARSERS[candidate](text)
+            value = _VARIABLE_PARSERS[candidate](text)
+            # A guess must not change the text, as it would that of 0815.
+            if candidate == type_name or format_variable(value) == text:
+                return value
     return text
 
 
 def _build_deploy(operation: Operation, observed: Mapping[Key, Observed]) -> Request:
-    """Deploy a group to those routers that ask for it and are not up to date."""
-    routers = [need for need in operation.needs if need.kind == model.ROUTER and not observed[need].raw.is_up_to_date]
+    """Deploy a group to those routers that ask for it and that the plan lists."""
+    routers = [need for need in operation.needs if need.kind == model.ROUTER and observed[need].raw.needs_deploy]
     body = {"devices": [{"id": router.name} for router in routers]}
     return Request("POST", f"{observed[operation.needs[0]].raw}/device/deploy", body)

@@ -4,9 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from gitops_ctl.core.json_value import JsonObject, JsonValue
 from gitops_ctl.documents.pointer import format_pointer
-from gitops_ctl.network.adapters.model import EntryKind
-
-LeafPath = tuple[str | int, ...]
+from gitops_ctl.network.adapters.model import EntryKind, LeafPath
 
 
 def list_changed_leaves(kind: EntryKind, declared: JsonObject, observed: JsonObject) -> tuple[str, ...]:
@@ -21,6 +19,8 @@ def _compare(kind: EntryKind, declared: JsonValue, observed: JsonValue, path: Le
         return
     if isinstance(declared, Mapping):
         present = observed if isinstance(observed, Mapping) else {}
+        if present is not observed and declared.keys() <= kind.write_only:
+            yield path  # a write-only value cannot be compared, but its absence can
         for name, value in declared.items():
             if name not in kind.write_only:
                 yield from _compare(kind, value, present.get(name), (*path, name))

@@ -38,6 +38,7 @@ class Attempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
         failures: the failures in a row for this entry and revision.
         is_timed_out: it failed because no outcome was known within the task timeout.
         is_final: it failed in a way that makes another try unsafe.
+        is_skipped: it failed before the controller started the work, so another try is safe for any kind.
     """
 
     kind: str
@@ -54,6 +55,7 @@ class Attempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
     is_timed_out: bool = False
     is_final: bool = False
     message: str = ""
+    is_skipped: bool = False
 
     @property
     def key(self) -> Key:

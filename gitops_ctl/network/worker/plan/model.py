@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from functools import cached_property
 
 from gitops_ctl.api.cisco.network_controller_config_status import ChangeType
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.network.adapters.model import Entry, EntryKind, Key, Observed
 from gitops_ctl.network.worker.plan.journal import Journal, build_entry_id
 
@@ -20,6 +21,7 @@ class DesiredState:
         unsupported: by section, the pointers of the keys that the adapter does not cover.
         digest: of the managed sections, with aliases in place of secrets.
         revision: changes with the spec, the document and the secrets.
+        hashed_values: for the entries with secrets, their values with a salted hash in place of each.
     """
 
     entries: Mapping[Key, Entry] = field(default_factory=dict, repr=False)
@@ -27,6 +29,7 @@ class DesiredState:
     unsupported: Mapping[str, Sequence[str]] = field(default_factory=dict)
     digest: str = ""
     revision: str = ""
+    hashed_values: Mapping[Key, JsonObject] = field(default_factory=dict, repr=False)
 
     @cached_property
     def entry_ids(self) -> frozenset[str]:
@@ -72,6 +75,7 @@ class Difference:
         paths: for an Update, the pointers of the leaves that differ, relative to the entry.
         is_visible: False if only write-only values differ.
         obstacle: why an apply would not change it at present; empty if it would.
+        write_only: the pointers of the values that an Update sends although they cannot be compared.
     """
 
     key: Key
@@ -80,6 +84,7 @@ class Difference:
     paths: tuple[str, ...] = ()
     is_visible: bool = True
     obstacle: str = ""
+    write_only: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -90,12 +95,14 @@ class Plan:
         differences: those of the owned sections.
         ready: the differences whose operation can be sent now, in any order.
         journal: the journal after the observation.
+        fingerprints: those of the desired state, extended by the values that the controller has hidden.
     """
 
     observed: Mapping[Key, Observed] = field(repr=False)
     differences: Sequence[Difference]
     ready: Sequence[Difference]
     journal: Journal
+    fingerprints: Mapping[Key, str] = field(default_factory=dict)
 
 
 @dataclass(slots=True)

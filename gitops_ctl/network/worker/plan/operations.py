@@ -1,9 +1,13 @@
 """Finds the differences between a document and a controller, and those that can be applied now."""
 
 from collections.abc import Iterator, Mapping
-from typing import Final
+from dataclasses import replace
+from functools import reduce
+from operator import getitem
+from typing import Any, Final
 
-from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.documents.pointer import format_pointer, parse_pointer
 from gitops_ctl.network.adapters.model import Entry, Key, Observed, ObserveScope
 from gitops_ctl.network.worker.plan.diff import find_write_only, list_changed_leaves
 from gitops_ctl.network.worker.plan.journal import Attempt, Journal, build_entry_id, get_entry_kind, hash_text
@@ -29,6 +33,7 @@ def compute_plan(
     desired: DesiredState, observed: Mapping[Key, Observed], journal: Journal, policy: PlanPolicy, now_s: float
 ) -> Plan:
     """Compare, and update the journal with what the observation shows."""
+    desired = _fingerprint_hidden_values(desired, observed)
     planner = _Planner(desired, observed, settle_attempts(journal, desired, observed, policy, now_s), policy)
     writes = {difference.key: difference for difference in planner.find_writes()}
     deletes = planner.find_deletes()
@@ -45,12 +50,38 @@ def compute_plan(
     ready.sort(key=lambda difference: difference.key in attempts)
     # Deletes go first, so that a name or an address range can move from one entry to another.
     ready = [difference for difference in ready if difference.change == "Delete"] or ready
-    return Plan(observed, differences, ready, planner.journal)
+    return Plan(observed, differences, ready, planner.journal, desired.fingerprints)
+
+
+def _fingerprint_hidden_values(desired: DesiredState, observed: Mapping[Key, Observed]) -> DesiredState:
+    """Extend the fingerprints, so that a value which the controller hides is sent again when the document changes it."""
+    extended = {}
+    for key, current in observed.items():
+        if current.hidden:
+            values: Any = desired.hashed_values.get(key, desired.entries[key].values)
+            hidden = {format_pointer(path): reduce(getitem, path, values) for path in current.hidden}
+            extended[key] = hash_text(digest([desired.fingerprints.get(key, ""), hidden]), 6)
+    return replace(desired, fingerprints={**desired.fingerprints, **extended}) if extended else desired
+
+
+def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
+    """Return a journal that lets each push be sent again unless a device has rejected it. A person must ask for this."""
+    pushes = {name for name, kind in policy.kinds.items() if not kind.is_retried}
+    attempts = {
+        entry_id: attempt
+        for entry_id, attempt in journal.attempts.items()
+        if attempt.kind not in pushes or attempt.phase != "Failed" or attempt.is_final
+    }
+    return Journal(journal.owned, attempts)
 
 
 def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:
     """Return the Unix time from which the entry of an attempt may be written again; infinite if it may not."""
-    if attempt.phase != "Failed" or attempt.is_final or not policy.kinds[attempt.kind].is_retried:
+    if (
+        attempt.phase != "Failed"
+        or attempt.is_final
+        or not (attempt.is_skipped or policy.kinds[attempt.kind].is_retried)
+    ):
         return float("inf")
     first_s, longest_s = RETRY_S
     return attempt.ended_s + min(longest_s, first_s * 2.0 ** min(attempt.failures - 1, 16))
@@ -88,11 +119,13 @@ class _Planner:
             kind, current = kinds[key.kind], self._observed.get(key)
             if current is None:
                 yield Difference(key, kind.section, "Add")
-            elif paths := list_changed_leaves(kind, entry.values, current.values):
-                yield Difference(key, kind.section, "Update", paths)
-            elif key in fingerprints and "Update" in kind.changes and self._has_unsent_values(key, current):
-                paths = tuple(pointer for pointer, _ in find_write_only(kind, entry.values))
-                yield Difference(key, kind.section, "Update", paths, is_visible=False)
+                continue
+            paths = list_changed_leaves(kind, entry.values, current.values)
+            write_only: tuple[str, ...] = ()
+            if key in fingerprints and "Update" in kind.changes:
+                write_only = (*dict(find_write_only(kind, entry.values)), *map(format_pointer, current.hidden))
+            if paths or (write_only and self._has_unsent_values(key, current)):
+                yield Difference(key, kind.section, "Update", paths or write_only, bool(paths), write_only=write_only)
 
     def _has_unsent_values(self, key: Key, current: Observed) -> bool:
         owned = self.journal.owned.get(build_entry_id(key))

@@ -31,7 +31,7 @@ def settle_attempts(
         is_equal = current is not None and not (
             entry and list_changed_leaves(policy.kinds[attempt.kind], entry.values, current.values)
         )
-        if attempt.fingerprint and (owned := settled.owned.get(entry_id)):
+        if (owned := settled.owned.get(entry_id)) and owned.fingerprint:
             # Until the write is confirmed, the controller may have the old or the new values.
             settled.owned[entry_id] = replace(owned, fingerprint="")
         if not _has_taken_effect(attempt, exists=current is not None, is_equal=is_equal):
@@ -39,7 +39,10 @@ def settle_attempts(
                 settled.attempts[entry_id] = remaining
         elif attempt.phase == "Succeeded" or (is_equal and attempt.revision == desired.revision):
             # Without a receipt, only the very values that were sent show that the change is ours.
-            _record_effect(settled, entry_id, attempt, current)
+            # Which of them the controller hides may be known only now.
+            is_current = attempt.revision == desired.revision
+            sent = desired.fingerprints.get(attempt.key, attempt.fingerprint) if is_current else attempt.fingerprint
+            _record_effect(settled, entry_id, replace(attempt, fingerprint=sent), current)
     return settled
 
 

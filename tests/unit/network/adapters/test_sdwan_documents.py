@@ -9,14 +9,13 @@ from gitops_ctl.network.adapters.registry import AdapterRegistry
 from gitops_ctl.network.adapters.sdwan import REGISTRATION, model
 from gitops_ctl.network.adapters.sdwan.adapter import SdwanAdapter
 from gitops_ctl.network.adapters.sdwan.decode import OTHER_SETTINGS, decode_feature
-from gitops_ctl.network.adapters.sdwan.encode import PayloadEncoder
-from gitops_ctl.network.adapters.sdwan.table import WHOLE_ITEM, Row, get_value, load_table, set_member
+from gitops_ctl.network.adapters.sdwan.table import get_value, load_table, set_member
 from gitops_ctl.network.redaction import redact_sources
+from tests.support.network.sdwan import build_sample, encode
 
 WAN = "transport_wan_ethernet"
 INTERFACE = "/feature_profiles/transport_profiles/0/wan_vpn/ethernet_interfaces/0"
 ROUTER = "/sites/0/routers/0"
-SAMPLES = {"bool": True, "ipv4": "192.0.2.1", "ipv6": "2001:db8::1", "mask": "255.0.0.0", "color": "lte", "object": {}}
 
 
 def an_interface(**settings: Any) -> dict[str, Any]:
@@ -35,40 +34,9 @@ def parse(interface: dict[str, Any] | None = None, *, profile: Any = (), group: 
     return SdwanAdapter().parse(sections, REGISTRATION.descriptor.apply_sections)
 
 
-def encode(kind: str, values: dict[str, Any]) -> dict[str, Any]:
-    encoder = PayloadEncoder()
-    data = encoder.encode(load_table(kind), values, "")
-    assert (encoder.problems, encoder.unsupported) == ([], [])
-    return data
-
-
 def decode(kind: str, data: dict[str, Any]) -> dict[str, Any]:
     values = decode_feature(kind, {"name": "", "data": data})
     return {key: value for key, value in values.items() if key not in ("name", "description")}
-
-
-def build_sample(rows: tuple[Row, ...], variant: int, values: dict[str, Any]) -> Any:
-    """Set every key that applies. The variant chooses among words, and the last one uses variables."""
-    for row in rows:
-        if not row.key or not row.applies_to(values):
-            continue
-        value = [build_sample(row.entries, variant, {})] if row.entries else build_scalar(row, variant)
-        if row.key == WHOLE_ITEM:
-            return value
-        is_variable = variant == 4 and row.variable
-        set_member(values, tuple((row.variable if is_variable else row.key).split(".")), "v" if is_variable else value)
-        build_sample(row.append, variant, values)
-    return values
-
-
-def build_scalar(row: Row, variant: int) -> Any:
-    if not isinstance(row.type, str):
-        value = list(row.type)[variant % len(row.type)]
-    elif row.type in ("int", "number"):
-        value = row.range[1] if row.range else 7
-    else:
-        value = SAMPLES.get(row.type, "x" * int(row.range[1] if row.range else 9))
-    return [value] if row.many else ({} if value == {} else value)
 
 
 def assert_contains(decoded: Any, declared: Any, path: str = "") -> None:
@@ -120,6 +88,23 @@ def test_a_server_group_is_named_after_its_vpn() -> None:
     groups = [{"vpn": 511}, {}, {"vpn": 1, "group_name": "own"}]
     data = encode("system_aaa", {"auth_order": ["local"], "tacacs_groups": groups})
     assert [group["groupName"]["value"] for group in data["tacacs"]] == ["tacacs-511", "tacacs-0-0", "own"]
+
+
+@pytest.mark.parametrize(
+    ("change", "pointers"),
+    [
+        ({}, []),
+        ({"auth_order": ["tacacs-0-512", "local"]}, ["auth_order/0"]),
+        ({"radius_groups": [{"vpn": 1}], "auth_order": ["radius-1", "radius-0-1"]}, ["auth_order/1"]),
+        ({"accounting_rules": [{"id": 1, "method": "exec", "groups": ["other"]}]}, ["accounting_rules/0/groups/0"]),
+        ({"tacacs_groups": [{"vpn": 512}, {"vpn": 512}]}, ["tacacs_groups/1"]),
+    ],
+)
+def test_a_name_of_a_server_group_must_mean_exactly_one(change: dict[str, Any], pointers: list[str]) -> None:
+    aaa = {"name": "aaa", "auth_order": ["tacacs-512", "local"], "tacacs_groups": [{"vpn": 512}], **change}
+    sections: Any = {"feature_profiles": {"system_profiles": [{"name": "base", "aaa": aaa}]}}
+    problems = SdwanAdapter().parse(sections, ["feature_profiles"]).problems
+    assert [problem.pointer.partition("/aaa/")[2] for problem in problems] == pointers
 
 
 def test_quoted_numbers_and_booleans_mean_the_same() -> None:

@@ -50,6 +50,19 @@ def test_a_mistake_is_one_problem_at_its_place(pointer, value, problem):
     assert [item.pointer for item in problems] == [problem]
 
 
+@pytest.mark.parametrize(
+    ("location", "warnings"),
+    [({}, [BUILDING]), ({"latitude": 1, "address": " "}, [BUILDING]), ({"address": "1 Example Street"}, [])],
+)
+def test_a_building_without_an_address_or_both_coordinates_is_a_warning(location, warnings):
+    sections = build_sections()
+    sections["sites"]["buildings"][0] |= {"latitude": None, "longitude": None, **location}
+
+    intent = parse(sections)
+
+    assert ([item.pointer for item in intent.warnings], intent.problems) == (warnings, [])
+
+
 def test_two_sites_of_different_types_cannot_share_a_path():
     twin = {"name": "Headquarters", "parent_name": "Global/Europe/Netherlands"}
 

@@ -12,13 +12,13 @@ from aiohttp import web
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
-from gitops_ctl.local.simulators.controllers.server import Fault, LoggedRequest
+from gitops_ctl.local.simulators.controllers.server import Fault, LoggedRequest, RateWindow
 from gitops_ctl.local.workers.volumes import write_volume
 from gitops_ctl.network.adapters.api import ControllerError, Paging, Params, Reply, Request
 from gitops_ctl.network.worker.client import SESSION_LIFETIME_S, ControllerClient
 from gitops_ctl.network.worker.material import MaterialPaths, MaterialWatcher
 from gitops_ctl.network.worker.paging import read_pages
-from gitops_ctl.network.worker.transport import NoCompleteReply
+from gitops_ctl.network.worker.transport import MAX_WAIT_S, NoCompleteReply
 from tests.support.kube.clocks import JumpingClock
 from tests.support.network.example import PAGING, ExampleAdapter, ExampleSimulator
 
@@ -141,6 +141,22 @@ async def test_a_long_retry_after_stops_all_requests(endpoint: Endpoint, monkeyp
     assert len(endpoint.simulator.requests) == 3
     endpoint.clock.now_s += 600
     assert (await client.get("/version")).status == 200
+
+
+@pytest.mark.parametrize("tells_when", [True, False])
+async def test_a_read_and_its_login_wait_for_the_next_rate_window(endpoint: Endpoint, tells_when: bool) -> None:
+    endpoint.simulator.rate_window = RateWindow(endpoint.clock, allowed=2, tells_when=tells_when)
+    client, started_s = endpoint.connect(), endpoint.clock.now_s
+    for _ in range(2):
+        await client.get("/version")
+    endpoint.simulator.expire_sessions()
+    assert (await client.get("/version")).status == 200
+    assert endpoint.clock.now_s - started_s == 120
+
+
+async def test_a_read_stops_waiting_for_a_limit_that_never_ends(endpoint: Endpoint) -> None:
+    endpoint.simulator.rate_window = RateWindow(endpoint.clock, allowed=0)
+    assert (await read_reason(endpoint.connect()), sum(endpoint.clock.slept)) == ("RateLimited", MAX_WAIT_S)
 
 
 async def test_files_are_read_again_when_the_session_is_old(endpoint: Endpoint) -> None:

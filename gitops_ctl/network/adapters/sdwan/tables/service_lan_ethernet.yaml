@@ -42,7 +42,7 @@ rows:
   - {key: ipv6_address, to: intfIpV6Address.static.primaryIpV6Address.address, type: text, required: true,
      when: ipv6_address_type=static}
   - {to: nat, default: false}
-  - {to: natAttributesIpv4.natType, value: pool}
+  - {to: natAttributesIpv4.natType, value: pool, default: null}
   - {to: natAttributesIpv4.udpTimeout, default: 1}
   - {to: natAttributesIpv4.tcpTimeout, default: 60}
   - {to: natAttributesIpv4.newStaticNat, empty: true}

@@ -177,9 +177,9 @@ rows:
       - {key: enable_dual_router_ha_mapping, to: enableDualRouterHAMapping, type: bool, variable: false, default: false}
   - {key: ipv6_nat, to: natIpv6, type: bool, default: false}
   - {key: ipv6_nat_type, type: [nat64, nat66]}
-  - {to: natAttributesIpv6.nat64, value: false, when: 'ipv6_nat,ipv6_nat_type=nat66'}
+  - {to: natAttributesIpv6.nat64, value: false, default: false, when: 'ipv6_nat,ipv6_nat_type=nat66'}
   - {to: natAttributesIpv6.nat64, value: true, when: 'ipv6_nat,ipv6_nat_type=nat64'}
-  - {to: natAttributesIpv6.nat66, value: false, when: 'ipv6_nat,ipv6_nat_type=nat64'}
+  - {to: natAttributesIpv6.nat66, value: false, default: false, when: 'ipv6_nat,ipv6_nat_type=nat64'}
   - {to: natAttributesIpv6.nat66, value: true, when: 'ipv6_nat,ipv6_nat_type=nat66'}
   - key: ipv6_nat66_static_entries
     to: natAttributesIpv6.staticNat66
