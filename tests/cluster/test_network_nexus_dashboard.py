@@ -87,6 +87,7 @@ async def test_a_config_is_refused_without_a_request(start_engine: StartEngine) 
     assert (summarize(await engine.reconcile()), engine.simulator.requests) == (("Failed", "SectionNotSupported"), [])
 
 
-async def test_a_release_before_4_2_1_takes_the_login_at_its_older_path(engine: EngineHarness) -> None:
+async def test_a_release_before_4_2_1_takes_the_login_at_its_older_path(start_engine: StartEngine) -> None:
+    engine = await start_engine(CASE)
     engine.simulator.login_path = "/login"
     assert summarize(await engine.check_health()) == ("Ready", "Connected")

@@ -193,6 +193,15 @@ def test_an_unsafe_retry_waits_for_a_change_of_the_config() -> None:
         assert list_ready(compute_plan(replace(desired, revision="r2"), {}, failed, policy, 200)) == ["Add a"]
 
 
+def test_a_journal_of_release_1b339986_opens_whole() -> None:
+    packed = (
+        "1:eJxVjDEKgDAMRe/y5yBWtx7AGziJQ6ARCq2KjTiIdzeKi8ML+Z+XnGBVyasW+BPzEsQz/"
+        "PBuILDRr4H1CZsDuaqmxkDHMUmwVg2QbrtQSxOnIt9ExngRlmM27/c8hu8AkynXDVotKBg="
+    )
+    failed = Attempt(*A, "Update", "r1", 1.0, 2.0, "Failed", "t", failures=3, message="m")
+    assert decode_journal(packed) == Journal({"node:a": OwnedEntry("id", True, "f")}, {"node:a": failed})
+
+
 def test_the_journal_of_the_largest_config_fits_and_holds_no_names() -> None:
     journal = Journal(
         {
