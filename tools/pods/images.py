@@ -27,7 +27,7 @@ RELEASE = "1b339986"
 _SUITE = "bookworm"
 # As in the official slim image, there is no git, ssh or compiler that could hide a missing dependency.
 _BASE_PACKAGES = (
-    "base-files,base-passwd,bash,ca-certificates,coreutils,dash,findutils,grep,libc-bin,netbase,sed,tzdata,"
+    "base-files,base-passwd,bash,ca-certificates,coreutils,dash,findutils,grep,libc-bin,libstdc++6,netbase,sed,tzdata,"
     "python3,python3-pip,python-is-python3"
 )
 # The packages are only unpacked, which takes a quarter of the time. RUN does what is needed of their scripts.
