@@ -40,6 +40,7 @@ nav:
   - How to:
       - Install and operate:
           - howto/install.md
+          - howto/server.md
           - howto/image.md
           - howto/first-repository.md
           - howto/editor.md

@@ -89,6 +89,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     ),
     "schema": ("gitops_ctl.cli.commands.schema:schema", "Print the JSON Schema of the documents, for an editor."),
     "secret": ("gitops_ctl.cli.commands.secret:secret", "Store the value of a password that the data refers to."),
+    "server": ("gitops_ctl.cli.commands.server:server", "Run the controller as a service, and give people access."),
     "status": (
         "gitops_ctl.cli.commands.status:status",
         "Show the state of repositories, switches and rollouts.",
@@ -110,7 +111,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
 
 # The sections of `--help`, with their commands in the order of use.
 SECTIONS: Mapping[str, tuple[str, ...]] = {
-    "Get started": ("demo", "lab", "onboard", "up", "down"),
+    "Get started": ("demo", "lab", "onboard", "up", "down", "server"),
     "Change switches": ("commit", "follow", "nac", "check", "secret", "consent"),
     "See what happens": ("status", "doctor", "ui", "explain", "events", "report"),
     "Decide who may change what": ("trust", "verify", "recover"),

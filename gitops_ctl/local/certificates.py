@@ -1,13 +1,14 @@
 """Keys and certificates of a local control plane.
 
 The API server and etcd have separate CAs; with a shared one, every cluster user could bypass authorization by
-connecting to etcd. The CAs and the ServiceAccount signing key are kept across restarts. Certificates are reissued at
-each start, so they do not expire while in use.
+connecting to etcd. The keys of the CAs and the ServiceAccount signing key are kept across restarts. Certificates are
+reissued at each start, and the supervisor starts anew before they expire. A CA is renewed with its own key and name, so
+a client that has the old certificate accepts what the new one signs.
 """
 
 import os
 from base64 import b64encode
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import datetime, timedelta
 from ipaddress import ip_address
 from pathlib import Path
@@ -28,13 +29,17 @@ _Parsed = TypeVar("_Parsed")
 _Key = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 _CA_DAYS = 3650
 _LEAF_DAYS = 365
+_LEAF_RENEWAL_DAYS = 120
+MAX_ACCESS_DAYS = 730
+"""How long a kubeconfig that is handed out may last. The CA in it outlives that."""
+_CA_RENEWAL_DAYS = MAX_ACCESS_DAYS + _LEAF_DAYS
 _SERVER_NAMES = ("localhost", "kubernetes", "kubernetes.default", "kubernetes.default.svc")
 _SERVER_ADDRESSES = ("127.0.0.1", "10.0.0.1", "127.96.0.1")
 """The last two are the first addresses of the Service ranges that local systems use."""
 
 
 class CertificateAuthority:
-    """A CA stored as `NAME.crt` and `NAME.key`, which are created if missing.
+    """A CA stored as `NAME.crt` and `NAME.key`, which are created if missing and renewed if due.
 
     With `fast_verify`, a new CA gets an RSA key: slower to generate, but fastest to verify.
     """
@@ -44,11 +49,12 @@ class CertificateAuthority:
         self._clock = clock
         self.certificate_path = directory / f"{name}.crt"
         key_path = directory / f"{name}.key"
-        if not self.certificate_path.exists() or not key_path.exists():
-            self._create(
-                name, key_path, key=_generate_rsa_key() if fast_verify else ec.generate_private_key(ec.SECP256R1())
-            )
+        if is_new := not self.certificate_path.exists() or not key_path.exists():
+            key = _generate_rsa_key() if fast_verify else ec.generate_private_key(ec.SECP256R1())
+            write_private(key_path, _encode_pem(key), durable=True)
         self._key = _read(key_path, _load_private_key)
+        if is_new or is_renewal_due(self.certificate_path, clock.wall(), days=_CA_RENEWAL_DAYS):
+            self._sign_own_certificate(name)
         self._certificate = _read(self.certificate_path, x509.load_pem_x509_certificate)
 
     def issue_server(self, name: str, *, hosts: Sequence[str] = ()) -> tuple[Path, Path]:
@@ -63,7 +69,9 @@ class CertificateAuthority:
         """Issue a certificate for a Kubernetes user (common name) in groups (organizations); return it and its key."""
         return self._issue(name, _build_subject(user, groups), extra=None)
 
-    def _create(self, name: str, key_path: Path, *, key: _Key) -> None:
+    def _sign_own_certificate(self, name: str) -> None:
+        key = self._key
+        assert isinstance(key, _Key)
         subject = _build_subject(f"gitops-ctl local {name}", ())
         usage = x509.KeyUsage(
             digital_signature=True,
@@ -83,8 +91,7 @@ class CertificateAuthority:
             .add_extension(x509.SubjectKeyIdentifier.from_public_key(key.public_key()), critical=False)
             .sign(key, hashes.SHA256())
         )
-        write_private(key_path, _encode_pem(key))
-        write_private(self.certificate_path, certificate.public_bytes(serialization.Encoding.PEM))
+        write_private(self.certificate_path, certificate.public_bytes(serialization.Encoding.PEM), durable=True)
 
     def _issue(self, name: str, subject: x509.Name, *, extra: x509.SubjectAlternativeName | None) -> tuple[Path, Path]:
         assert isinstance(self._key, _Key)
@@ -108,15 +115,28 @@ class CertificateAuthority:
         return paths
 
 
+def read_validity(certificate: Path) -> tuple[datetime, datetime]:
+    """Return when a certificate becomes valid and when it expires."""
+    parsed = _read(certificate, x509.load_pem_x509_certificate)
+    return parsed.not_valid_before_utc, parsed.not_valid_after_utc
+
+
+def is_renewal_due(certificate: Path, now: datetime, *, days: int = _LEAF_RENEWAL_DAYS) -> bool:
+    """Return True if a certificate expires within `days`, or was issued while the clock was ahead."""
+    begin, end = read_validity(certificate)
+    return not begin <= now < end - timedelta(days=days)
+
+
 def ensure_service_account_key(directory: Path) -> tuple[Path, Path]:
     """Return the private and public key files for ServiceAccount tokens, creating them if missing."""
     private, public = directory / "service-account.key", directory / "service-account.pub"
     if not private.exists() or not public.exists():
         key = _generate_rsa_key()
-        write_private(private, _encode_pem(key))
+        write_private(private, _encode_pem(key), durable=True)
         write_private(
             public,
             key.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo),
+            durable=True,
         )
     _read(private, _load_private_key)
     _read(public, serialization.load_pem_public_key)
@@ -125,20 +145,21 @@ def ensure_service_account_key(directory: Path) -> tuple[Path, Path]:
 
 def write_kubeconfig(path: Path, *, server: str, ca: Path, certificate: Path, key: Path) -> None:
     """Write a self-contained kubeconfig that only its owner can read."""
+    login = {"client-certificate-data": _read_base64(certificate), "client-key-data": _read_base64(key)}
+    write_private(path, build_kubeconfig(server=server, ca=ca, user=path.stem, login=login))
+
+
+def build_kubeconfig(*, server: str, ca: Path, user: str, login: Mapping[str, str]) -> bytes:
+    """Return a kubeconfig with one context."""
     config = {
         "apiVersion": "v1",
         "kind": "Config",
         "clusters": [{"name": "local", "cluster": {"server": server, "certificate-authority-data": _read_base64(ca)}}],
-        "users": [
-            {
-                "name": path.stem,
-                "user": {"client-certificate-data": _read_base64(certificate), "client-key-data": _read_base64(key)},
-            }
-        ],
-        "contexts": [{"name": "local", "context": {"cluster": "local", "user": path.stem}}],
+        "users": [{"name": user, "user": dict(login)}],
+        "contexts": [{"name": "local", "context": {"cluster": "local", "user": user}}],
         "current-context": "local",
     }
-    write_private(path, yaml.safe_dump(config, sort_keys=False).encode())
+    return yaml.safe_dump(config, sort_keys=False).encode()
 
 
 def write_ssh_key(path: Path) -> None:
@@ -150,17 +171,29 @@ def write_ssh_key(path: Path) -> None:
     write_private(path, key.private_bytes(encoding, form, serialization.NoEncryption()))
 
 
-def write_private(path: Path, data: bytes) -> None:
-    """Replace a file atomically, readable only by its owner."""
+def write_private(path: Path, data: bytes, *, durable: bool = False) -> None:
+    """Replace a file atomically, readable only by its owner. A `durable` one survives a power failure."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     temporary = path.with_name(f".{path.name}.{os.getpid()}")
     descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     try:
         with os.fdopen(descriptor, "wb") as stream:
             stream.write(data)
+        if durable:
+            _sync(temporary)
         temporary.replace(path)
     finally:
         temporary.unlink(missing_ok=True)
+    if durable:
+        _sync(path.parent)
+
+
+def _sync(path: Path) -> None:
+    descriptor = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    finally:
+        os.close(descriptor)
 
 
 def _read(path: Path, parse: Callable[[bytes], _Parsed]) -> _Parsed:

@@ -6,8 +6,7 @@ works in a cluster. If it exits, it is restarted as a kubelet would do; the cont
 
 import asyncio
 import sys
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Final
 
@@ -23,7 +22,7 @@ from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.local.cluster.control_plane import build_client_context, issue_kubeconfig
-from gitops_ctl.local.processes import ProcessExit, ProcessGroup, ProcessSpec
+from gitops_ctl.local.processes import ProcessExit, ProcessGroup, ProcessSpec, ProcessStatus, cancel_task
 from gitops_ctl.local.state import SystemDirectory
 
 PRODUCT_MANAGER: Final = "gitops-ctl-install"
@@ -32,8 +31,6 @@ PRODUCT_MANAGER: Final = "gitops-ctl-install"
 MANAGER_ACCOUNT: Final = "gitops-ctl-manager"
 _ESTABLISH_S: Final = 30.0
 _POLL_S: Final = 0.1
-_RESTART_S: Final = 1.0
-_RESTART_CAP_S: Final = 30.0
 
 
 def load_product_objects() -> tuple[JsonObject, ...]:
@@ -119,38 +116,21 @@ class RestartingProcess:
         self._processes = ProcessGroup()
         self._monitor_task: asyncio.Task[None] | None = None
 
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        return self._processes.statuses
+
     async def start(self) -> None:
         """Start the process and monitor it."""
         await self._processes.spawn(self._spec)
-        self._on_change(self._processes.pids[self._spec.name], None)
-        self._monitor_task = asyncio.create_task(self._monitor(), name=f"keep {self._spec.name}")
+        self._report(None)
+        monitor = self._processes.keep_running(clock=self._clock, on_restart=self._report)
+        self._monitor_task = asyncio.create_task(monitor, name=f"keep {self._spec.name}")
 
     async def stop(self, *, graceful: bool = True) -> None:
         """Stop the process if it was started. If `graceful`, it gets its grace period."""
-        if self._monitor_task is not None:
-            self._monitor_task.cancel()
-            with suppress(asyncio.CancelledError):
-                await self._monitor_task
+        await cancel_task(self._monitor_task)
         await self._processes.stop(graceful=graceful)
 
-    async def _restart(self, before: ProcessExit) -> None:
-        """Retry until the restart succeeds. Its log and state need the disk, which may be full for a while."""
-        while True:
-            with suppress(OSError):
-                if not self._processes.pids:
-                    await self._processes.spawn(self._spec)
-                self._on_change(self._processes.pids[self._spec.name], before)
-                return
-            await self._clock.sleep(_RESTART_S)
-
-    async def _monitor(self) -> None:
-        wait_s = _RESTART_S
-        while True:
-            started_s = self._clock.boot_s()
-            ended = await self._processes.first_exit()
-            await self._processes.stop()
-            if self._clock.boot_s() - started_s > _RESTART_CAP_S:
-                wait_s = _RESTART_S
-            await self._clock.sleep(wait_s)
-            wait_s = min(_RESTART_CAP_S, wait_s * 2)
-            await self._restart(ended)
+    def _report(self, before: ProcessExit | None) -> None:
+        self._on_change(self._processes.pids[self._spec.name], before)

@@ -17,6 +17,11 @@ PORT_RANGE = range(15_000, 30_000)
 _TRIES = 20
 
 
+def format_url(host: str, port: int) -> str:
+    """Return the HTTPS URL of a name or an address."""
+    return f"https://[{host}]:{port}" if ":" in host else f"https://{host}:{port}"
+
+
 def pick_ports(count: int, *, preferred: Sequence[int] = ()) -> tuple[int, ...]:
     """Return `count` distinct free ports, using the preferred ones if possible."""
     with ExitStack() as stack:

@@ -10,15 +10,23 @@ them.
 
 import asyncio
 import os
+import shutil
 import signal
 import sys
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import TypedDict
+
+from gitops_ctl.core.clock import Clock
 
 _SHIM = Path(__file__).with_name("child.py")
 _TAIL_BYTES = 4096
+_RESTART_S = 1.0
+_RESTART_CAP_S = 30.0
+LOG_LIMIT_BYTES = 10 * 1024**2
 
 GO_GC_ENVIRONMENT: Mapping[str, str] = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
 """Trades memory for about a sixth less CPU in Go programs, whose heaps are small, up to a soft limit."""
@@ -52,6 +60,13 @@ class ProcessExit:
         return f"exited with status {self.status}"
 
 
+class ProcessStatus(TypedDict):
+    """`pid` is 0 while the process waits for its restart."""
+
+    pid: int
+    restarts: int
+
+
 def get_timer_slack_environment() -> Mapping[str, str]:
     """Return the environment that lets a Go server coalesce timers within 50 ms.
 
@@ -74,6 +89,21 @@ def read_log_tail(path: Path, *, lines: int = 8, after: int = 0) -> str:
     return ""
 
 
+def rotate_log(path: Path) -> None:
+    """Move the content of a log that is over the limit to the suffix `.1`. Its writer keeps appending to `path`."""
+    if path.stat().st_size > LOG_LIMIT_BYTES:
+        with suppress(OSError):  # on a full disk, the space matters more than the old lines
+            shutil.copy(path, path.with_name(f"{path.name}.1"))
+        os.truncate(path, 0)
+
+
+async def cancel_task(task: "asyncio.Task[None] | None") -> None:
+    """Cancel a task and wait for its end."""
+    if task is not None:
+        task.cancel()
+        await asyncio.wait([task])
+
+
 def signal_group(pid: int, number: signal.Signals) -> None:
     """Send a signal to the process group that `pid` leads, if it still exists."""
     with suppress(ProcessLookupError, PermissionError):
@@ -81,15 +111,24 @@ def signal_group(pid: int, number: signal.Signals) -> None:
 
 
 class ProcessGroup:
-    """Starts processes, reports the first that exits, and stops them all."""
+    """Starts processes, reports the first that exits or restarts each, and stops them all."""
 
     def __init__(self) -> None:
         self._running: list[tuple[ProcessSpec, asyncio.subprocess.Process, asyncio.Task[ProcessExit]]] = []
+        self._restarts: Counter[str] = Counter()
 
     @property
     def pids(self) -> Mapping[str, int]:
         """Process ids by name, in start order."""
         return {spec.name: process.pid for spec, process, _ in self._running}
+
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        """The status of each process by name."""
+        return {
+            spec.name: ProcessStatus(pid=0 if task.done() else process.pid, restarts=self._restarts[spec.name])
+            for spec, process, task in self._running
+        }
 
     async def spawn(self, spec: ProcessSpec) -> None:
         """Start one process. `first_exit` reports its exit."""
@@ -112,6 +151,40 @@ class ProcessGroup:
         """Wait until any process exits. The others keep running until `stop`."""
         done, _ = await asyncio.wait([task for _, _, task in self._running], return_when=asyncio.FIRST_COMPLETED)
         return next(task.result() for _, _, task in self._running if task in done)
+
+    async def keep_running(self, *, clock: Clock, on_restart: Callable[[ProcessExit], None]) -> None:
+        """Restart each process that exits, with backoff, until cancelled. `on_restart` is retried after an OSError."""
+        async with asyncio.TaskGroup() as tasks:
+            for index in range(len(self._running)):
+                tasks.create_task(self._keep(index, clock, on_restart))
+
+    async def _keep(self, index: int, clock: Clock, on_restart: Callable[[ProcessExit], None]) -> None:
+        wait_s = _RESTART_S
+        while True:
+            started_s, (_, process, task) = clock.boot_s(), self._running[index]
+            ended = await asyncio.shield(task)
+            signal_group(process.pid, signal.SIGKILL)
+            if clock.boot_s() - started_s > _RESTART_CAP_S:
+                wait_s = _RESTART_S
+            await clock.sleep(wait_s)
+            wait_s = min(_RESTART_CAP_S, wait_s * 2)
+            while not await self._try_restart(index, task, on_restart):
+                await clock.sleep(_RESTART_S)
+            self._restarts[ended.name] += 1
+
+    async def _try_restart(
+        self, index: int, ended: "asyncio.Task[ProcessExit]", on_restart: Callable[[ProcessExit], None]
+    ) -> bool:
+        """A new log and the caller's record need the disk, which may be full for a while."""
+        spec, _, task = self._running[index]
+        try:
+            if task is ended:
+                await self.spawn(spec)
+                self._running[index] = self._running.pop()  # keeps the order for `stop`
+            on_restart(ended.result())
+        except OSError:
+            return False
+        return True
 
     async def stop(self, *, graceful: bool = True) -> None:
         """Stop all processes in reverse order, each with its grace period if `graceful`."""

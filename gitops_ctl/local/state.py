@@ -3,9 +3,10 @@
 .gitops-ctl-system  marks the directory and lists preexisting files, which are never removed
 system.json         the running system; written when it is ready, removed when it stops
 lock                held by the supervisor, and contains its process id
-last-failure        why the last run ended unexpectedly
+options.json        the options of the last start, which the next one takes over
+last-failure        why the last start failed
 ports.json          ports of the last start, preferred at the next
-certs/              CAs, keys and certificates
+certs/              CAs, keys and certificates, and the key that encrypts Secrets
 etcd/               cluster data; kept by `down`, removed by `down --purge`
 gitea/              the optional forge with its accounts and repositories; kept like etcd/
 devices/            journal and token of each namespace's network worker; kept like etcd/
@@ -22,15 +23,21 @@ import json
 import os
 import shlex
 import shutil
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
-from typing import IO
+from typing import IO, Final
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, GitopsError
 from gitops_ctl.local.certificates import write_private
+from gitops_ctl.local.processes import ProcessStatus
+
+SERVER_DIRECTORY: Final = Path("/var/lib/gitops-ctl")
+SERVER_UNIT: Final = Path("/etc/systemd/system/gitops-ctl.service")
+RUNTIME_VARIABLE: Final = "GITOPS_CTL_RUNTIME_DIR"
+"""Names a directory in memory, which then takes the place of controllers/."""
 
 _OWNED_ENTRIES = (
     "certs",
@@ -41,6 +48,7 @@ _OWNED_ENTRIES = (
     "cache",
     "logs",
     "admin.kubeconfig",
+    "options.json",
     "audit-policy.yaml",
     "kwok-stages.yaml",
 )
@@ -57,6 +65,11 @@ def default_directory() -> Path:
     return get_state_home() / "local"
 
 
+def find_system() -> "SystemDirectory":
+    """Return the directory of the server if one is installed, else the default one."""
+    return SystemDirectory(SERVER_DIRECTORY if SERVER_UNIT.exists() else default_directory())
+
+
 @dataclass(frozen=True, slots=True)
 class SystemState:
     """A running system. The field names are the keys of `system.json`, so they must not change.
@@ -69,6 +82,8 @@ class SystemState:
         nodes: number of simulated Nodes.
         devices: the namespace whose network worker runs here; empty if there is none.
         controllers: the namespace whose controller workers run here; empty if there is none.
+        hosts: the address that the API server listens on, and its further names.
+        processes: all that are kept running, including the manager and the workers.
     """
 
     kind: str
@@ -84,6 +99,8 @@ class SystemState:
     nodes: int = 0
     devices: str = ""
     controllers: str = ""
+    hosts: Sequence[str] = field(default_factory=list)
+    processes: Mapping[str, ProcessStatus] = field(default_factory=dict)
 
 
 class SystemDirectory:
@@ -94,6 +111,9 @@ class SystemDirectory:
         self.certs = path / "certs"
         self.etcd = path / "etcd"
         self.old_etcd_marker = self.etcd / "written-by-3.4"
+        self.encryption_marker = self.etcd / "secrets-encrypted"
+        self.encryption_config = self.certs / "encryption.json"
+        self.options = path / "options.json"
         self.forge = path / "gitea"
         self.devices = path / "devices"
         self.lab_switches = self.devices / "lab-switches.json"
@@ -105,6 +125,11 @@ class SystemDirectory:
         self._ports = path / "ports.json"
         self._lock = path / "lock"
         self._marker = path / ".gitops-ctl-system"
+
+    @property
+    def is_server(self) -> bool:
+        """True if the systemd service runs this directory."""
+        return self.path.resolve() == SERVER_DIRECTORY.resolve() and SERVER_UNIT.exists()
 
     def format_command(self, arguments: str) -> str:
         """Return a command line for this system. Without --directory it would act on the default system."""
@@ -133,7 +158,7 @@ class SystemDirectory:
         return ()
 
     def remember_ports(self, ports: tuple[int, ...]) -> None:
-        write_private(self._ports, json.dumps(ports).encode())
+        write_private(self._ports, json.dumps(ports).encode(), durable=True)
 
     def state(self) -> SystemState | None:
         """Return the running system, or None. Processes never outlive their supervisor, whatever the file says."""
@@ -158,7 +183,7 @@ class SystemDirectory:
         return ""
 
     def write_failure(self, reason: str) -> None:
-        """Record why a run ended unexpectedly. An empty reason clears the record."""
+        """Record why a start failed. An empty reason clears the record."""
         if reason:
             write_private(self._failure, reason.encode())
         else:

@@ -1,18 +1,18 @@
 """The background process of `gitops-ctl up`: runs a control plane, or only the manager for a kind cluster.
 
-It runs as a module with a JSON job as its only argument. It stops everything on SIGTERM or SIGINT, when a component
-exits, or when the job's owner process exits. The manager and the workers are restarted instead. If the
-supervisor is killed, the kernel kills all its children.
+It runs as a module with a JSON job as its only argument. It stops everything on SIGTERM or SIGINT, or when the job's
+owner process exits. If the supervisor is killed, the kernel kills all its children.
 """
 
 import asyncio
 import json
 import os
 import signal
+import socket
 import sys
 from collections.abc import Coroutine
 from contextlib import suppress
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -23,17 +23,16 @@ from gitops_ctl.core.errors import GitopsError, TerminalError
 from gitops_ctl.core.system.linux import pidfd_open
 from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.core.timestamps import to_rfc3339
-from gitops_ctl.local.cluster.control_plane import ControlPlane, ControlPlaneOptions
+from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.local.cluster.kwok import Kwok
-from gitops_ctl.local.git.gitea import GiteaProgram, GiteaServer
-from gitops_ctl.local.processes import ProcessExit, read_log_tail
+from gitops_ctl.local.git.gitea import GiteaProgram
+from gitops_ctl.local.processes import cancel_task, read_log_tail
 from gitops_ctl.local.programs.binaries import Binaries
 from gitops_ctl.local.state import SystemDirectory, SystemState
 
 if TYPE_CHECKING:
     from gitops_ctl.local.cluster.kind_manager import KindManager
-    from gitops_ctl.local.manager import RestartingProcess
-    from gitops_ctl.local.workers.runner import WorkerRunner
+    from gitops_ctl.local.process_system import ProcessSystem
 
 _POLL_S = 0.05
 
@@ -86,146 +85,56 @@ class SupervisorJob:
         return SupervisorJob(directory, binaries, options, data["owner"], kwok, data["manager"], forge, *namespaces)
 
 
-async def supervise(job: SupervisorJob, *, clock: Clock) -> str:
-    """Run the system until it ends. Return the cause, or "" if it was asked to stop.
+async def supervise(job: SupervisorJob, *, clock: Clock) -> None:
+    """Run the system until it is asked to stop.
 
     Raises:
         GitopsError: it failed to start, or another process is running it.
     """
     directory = SystemDirectory(job.directory)
+    # Taken from the children, because etcd and the API server would each report the whole service as ready.
+    service_manager = os.environ.pop("NOTIFY_SOCKET", "")
     with directory.lock():
         system = _build_system(job, directory, clock)
+
+        async def run() -> None:
+            await system.start()
+            _log(clock, "ready at", system.url)
+            _notify_ready(service_manager)
+            await system.keep_running()
+
+        running = asyncio.create_task(run(), name="system")
         stop_tasks = [
             asyncio.create_task(watch_shutdown_signals().wait(), name="signal"),
             asyncio.create_task(_wait_for_exit(job.owner), name="owner"),
         ]
         try:
-            # A stop request interrupts the start.
-            start = asyncio.create_task(system.start())
-            await _wait_for_first(start, *stop_tasks)
-            if not start.done():
-                start.cancel()
-                await asyncio.gather(start, return_exceptions=True)
-                return ""
-            start.result()
-            _log(clock, "ready at", system.url)
-            exit_ = asyncio.create_task(system.first_exit())
-            await _wait_for_first(exit_, *stop_tasks)
-            if not exit_.done():
-                return ""
-            ended = exit_.result()
-            reason = f"{ended.name} {ended.cause}, so all components were stopped; see {ended.log}"
-            with suppress(OSError):  # a full disk may be the cause
-                directory.write_failure(reason)
-            return reason
+            await asyncio.wait([running, *stop_tasks], return_when=asyncio.FIRST_COMPLETED)
+            if running.done():
+                running.result()
         finally:
+            await cancel_task(running)
             await system.stop()
             for task in stop_tasks:
                 task.cancel()
 
 
-def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) -> "_ProcessSystem | KindManager":
+def _build_system(job: SupervisorJob, directory: SystemDirectory, clock: Clock) -> "ProcessSystem | KindManager":
+    # Imported lazily to keep `--help` fast.
     if job.binaries is not None:
-        return _ProcessSystem(job, job.binaries, directory, clock)
-    # Imported lazily: the official Kubernetes client takes half a second to import.
+        from gitops_ctl.local.process_system import ProcessSystem  # noqa: PLC0415
+
+        return ProcessSystem(job, job.binaries, clock=clock, log=partial(_log, clock))
     from gitops_ctl.local.cluster.kind_manager import KindManager  # noqa: PLC0415
 
     return KindManager(directory, clock=clock)
 
 
-class _ProcessSystem:
-    """The control plane, plus the forge, manager and workers if the job includes them."""
-
-    def __init__(self, job: SupervisorJob, binaries: Binaries, directory: SystemDirectory, clock: Clock) -> None:
-        self._kubectl = binaries.kubectl
-        self.plane = ControlPlane(binaries, job.directory, options=job.options, kwok=job.kwok, clock=clock)
-        self._job = job
-        self._directory = directory
-        self._clock = clock
-        self._forge = GiteaServer(job.forge, directory.forge, clock=clock) if job.forge else None
-        self._manager: RestartingProcess | None = None
-        self._workers: list[WorkerRunner] = []
-        self._is_api_available = True
-
-    @property
-    def url(self) -> str:
-        return self.plane.url
-
-    async def start(self) -> None:
-        """Start everything and write the state file.
-
-        Raises:
-            GitopsError: a component failed to start.
-        """
-        await self.plane.start()
-        if self._forge is not None:
-            await self._forge.start()
-        self._directory.write_failure("")
-        if self._job.manager:
-            await self._start_product()
-        else:
-            self._directory.write_state(self._build_state(manager=0))
-
-    async def _start_product(self) -> None:
-        # Imported lazily to keep `--help` fast.
-        from gitops_ctl.local import managed_topology, manager, network_controllers  # noqa: PLC0415
-        from gitops_ctl.local.workers import controller, network  # noqa: PLC0415
-
-        directory, url, clock, namespace = self._directory, self.plane.url, self._clock, self._job.devices
-        spec, log = manager.build_manager_process(directory, url=url, clock=clock), partial(_log, clock)
-        async with manager.build_client(directory, directory.admin_kubeconfig, url=url, clock=clock) as client:
-            await manager.install_product(client)
-            if namespace:
-                await managed_topology.install_topology(client, namespace, create_fleet_policy=True)
-                spec = managed_topology.enable_topology(spec)
-                self._workers.append(network.NetworkWorkerRunner(directory, namespace, url=url, clock=clock, log=log))
-            if namespace := self._job.controllers:
-                await network_controllers.install_controllers(client, namespace)
-                spec = network_controllers.enable_controllers(spec, namespace)
-                runner = controller.ControllerWorkerRunner(directory, namespace, url=url, clock=clock, log=log)
-                self._workers.append(runner)
-        for worker in self._workers:
-            worker.start()
-        self._manager = manager.RestartingProcess(spec, clock=clock, on_change=self._on_manager_started)
-        await self._manager.start()
-
-    def _on_manager_started(self, pid: int, before: ProcessExit | None) -> None:
-        self._directory.write_state(self._build_state(manager=pid))
-        if before is not None:
-            _log(self._clock, f"the manager {before.cause} and was restarted; see {before.log}.1")
-
-    async def first_exit(self) -> ProcessExit:
-        """Wait until any component exits. The others keep running."""
-        watched = [self.plane.first_exit()] + ([self._forge.first_exit()] if self._forge else [])
-        tasks = [asyncio.create_task(item) for item in watched]
-        try:
-            await _wait_for_first(*tasks)
-            ended = next(task.result() for task in tasks if task.done())
-            self._is_api_available = ended.name not in {"etcd", "kube-apiserver"}
-            return ended
-        finally:
-            for task in tasks:
-                task.cancel()
-
-    async def stop(self) -> None:
-        """Stop the workers and the manager first, so that they can release their Leases.
-
-        If the API server is already down, nothing gets a grace period.
-        """
-        self._directory.clear_state()
-        for worker in self._workers:
-            await worker.stop(graceful=self._is_api_available)
-        if self._manager is not None:
-            await self._manager.stop(graceful=self._is_api_available)
-        if self._forge is not None:
-            await self._forge.stop()
-        await self.plane.stop(graceful=self._is_api_available)
-
-    def _build_state(self, *, manager: int) -> SystemState:
-        state = replace(_build_base_state(self._job, self.plane), kubectl=str(self._kubectl), manager=manager)
-        if self._forge is None:
-            return state
-        return replace(state, forge=self._forge.url, pids={**state.pids, **self._forge.pids})
+def _notify_ready(address: str) -> None:
+    """Tell systemd that the start has finished; see sd_notify(3)."""
+    if address:
+        with suppress(OSError), socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as connection:
+            connection.sendto(b"READY=1", f"\0{address[1:]}" if address.startswith("@") else address)
 
 
 async def start_supervisor(job: SupervisorJob, *, clock: Clock) -> SystemState:
@@ -303,10 +212,6 @@ def spawn_detached(module: str, argument: str, *, log: Path) -> int:
     return os.posix_spawn(sys.executable, argv, os.environ, file_actions=files)
 
 
-async def _wait_for_first(*tasks: "asyncio.Task[Any]") -> None:
-    await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
-
-
 async def _wait_for_exit(pid: int) -> None:
     """Wait until process `pid` exits, or forever if `pid` is 0."""
     if pid == 0:
@@ -325,35 +230,20 @@ async def _wait_for_exit(pid: int) -> None:
         os.close(descriptor)
 
 
-def _build_base_state(job: SupervisorJob, plane: ControlPlane) -> SystemState:
-    return SystemState(
-        kind="processes",
-        url=plane.url,
-        kubeconfig=str(plane.directory.admin_kubeconfig),
-        version=plane.version,
-        supervisor=os.getpid(),
-        pids=dict(plane.pids),
-        audit_log=str(plane.directory.logs / "audit.log") if job.options.audit else "",
-        nodes=job.options.nodes,
-        devices=job.devices,
-        controllers=job.controllers,
-    )
-
-
 def _log(clock: Clock, *words: str) -> None:
     with suppress(OSError):  # a full disk must not stop the system
         print(to_rfc3339(clock.wall()), *words, file=sys.stderr, flush=True)
 
 
-def _run(main: Coroutine[Any, Any, str]) -> int:
+def _run(main: Coroutine[Any, Any, None]) -> int:
     clock = SystemClock()
     try:
-        reason = asyncio.run(main)
+        asyncio.run(main)
     except GitopsError as error:
         _log(clock, f"error {error.code.label} {error.code.slug}: {error.message}", f"({error.subject})")
         return 1
-    _log(clock, reason or "stopped")
-    return 1 if reason else 0
+    _log(clock, "stopped")
+    return 0
 
 
 if __name__ == "__main__":

@@ -75,8 +75,19 @@ class UpRequest:
     @property
     def needs_processes(self) -> bool:
         """True if only the processes provider can satisfy the request."""
-        parts = (self.forge, self.devices, self.controllers, self.options.audit, self.options.nodes)
+        parts = (self.forge, self.devices, self.controllers, self.options.audit, self.options.nodes, self.options.port)
         return self.provider is Provider.PROCESSES or any(parts)
+
+
+def require_no_server(directory: SystemDirectory) -> None:
+    """Refuse to start or stop the server's system, unless this is its service.
+
+    Raises:
+        Refused: USAGE. Files of another user would break the service, and systemd would undo a stop.
+    """
+    if directory.is_server and directory.path.stat().st_uid != os.geteuid():
+        hint = "use `systemctl start gitops-ctl` or `stop`, and `gitops-ctl server install` to change its options"
+        raise Refused("systemd runs this system", code=ErrorCode.USAGE, subject=str(directory.path), hint=hint)
 
 
 async def bring_up(request: UpRequest, *, progress: Progress, clock: Clock) -> SystemState:
@@ -150,14 +161,14 @@ async def _start_with_kind(request: UpRequest, kind: Path, *, progress: Progress
         raise TerminalError(error.message, code=error.code, subject=error.subject, hint=hint) from error
 
 
-async def run_in_foreground(request: UpRequest, *, progress: Progress, clock: Clock) -> str:
-    """Run the processes provider in the foreground. Return why it ended, or "" if it was asked to stop.
+async def run_in_foreground(request: UpRequest, *, progress: Progress, clock: Clock) -> None:
+    """Run the processes provider in the foreground until it is asked to stop.
 
     Raises:
         GitopsError: see `bring_up`.
     """
     _require_no_kind(SystemDirectory(request.directory))
-    return await supervise(await build_job(request, progress=progress), clock=clock)
+    await supervise(await build_job(request, progress=progress), clock=clock)
 
 
 async def build_job(request: UpRequest, *, progress: Progress) -> SupervisorJob:
@@ -298,6 +309,7 @@ def _require_all_parts(request: UpRequest, directory: SystemDirectory, state: Sy
         f"controller workers for {request.controllers}": request.controllers not in ("", state.controllers),
         "an audit log": request.options.audit and not state.audit_log,
         f"{request.options.nodes} simulated Nodes": request.options.nodes > state.nodes,
+        "that address, port or name": bool(request.options.port) and not _listens_as_asked(request.options, state),
     }
     if missing := [part for part, is_missing in lacks.items() if is_missing]:
         raise BlockedError(
@@ -306,6 +318,10 @@ def _require_all_parts(request: UpRequest, directory: SystemDirectory, state: Sy
             subject=str(directory.path),
             hint=f"stop it with `{directory.format_command('down')}` and start it again; its data is kept",
         )
+
+
+def _listens_as_asked(options: ControlPlaneOptions, state: SystemState) -> bool:
+    return state.url.endswith(f":{options.port}") and {options.address, *options.names} <= set(state.hosts)
 
 
 def _require_nothing_else(directory: SystemDirectory, state: SystemState | None) -> None:

@@ -140,16 +140,16 @@ def test_kill_9_of_a_supervisor_that_is_still_starting_leaves_no_process(system:
 @pytest.mark.parametrize(
     "component", [name if name == "etcd" else pytest.param(name, marks=pytest.mark.soak) for name in COMPONENTS]
 )
-def test_kill_9_of_a_component_stops_all_and_reports_which(kept: LocalSystem, component: str) -> None:
+def test_kill_9_of_a_component_restarts_it_alone_and_reports_which(kept: LocalSystem, component: str) -> None:
     system = kept
     state = system.up()
     os.kill(state["processes"][component], signal.SIGKILL)
-    until(system.nothing_runs, timeout_s=20)
-    assert f"{component} was killed by SIGKILL, so all components were stopped" in system.log()
-    if component == "etcd":
-        again = system.run("up")
-        assert again.code == 0, again.err
-        assert "the last run ended unexpectedly: etcd was killed by SIGKILL" in again.err
+    directory = SystemDirectory(system.directory)
+    until(lambda: (now := directory.state()) and now.processes[component]["restarts"] == 1)
+    again = system.up()["processes"]
+    assert [name for name in COMPONENTS if again[name] != state["processes"][name]] == [component]
+    assert is_running(again[component])
+    assert f"{component} was killed by SIGKILL and was restarted" in system.log()
 
 
 def test_a_system_that_has_an_owner_ends_with_it(control_plane: ControlPlaneHandle, tmp_path: Path) -> None:

@@ -40,6 +40,7 @@ from tools.bench.proposal import measure_opening
 from tools.bench.render import measure_render
 from tools.bench.rollout import measure_rollouts
 from tools.bench.scaling import USUAL_SIZES, measure_growth
+from tools.bench.server import measure_server
 from tools.bench.topology import topology
 from tools.bench.verification import measure_verification
 from tools.bench.write_cost import measure_write_cost
@@ -136,6 +137,14 @@ async def onboarding(report: Report, sizes: Sizes, directory: Path) -> None:
     await asyncio.to_thread(measure_onboarding, directory, report, devices=sizes.of(200), rounds=sizes.rounds)
 
 
+async def idle_server(report: Report, sizes: Sizes, directory: Path) -> None:
+    # At full size, long enough for each switch to be compared with Git once.
+    window_s = 300.0 if sizes.share == 1 else sizes.window_s
+    await asyncio.to_thread(
+        measure_server, directory, report, devices=sizes.of(200), rounds=sizes.rounds, window_s=window_s
+    )
+
+
 async def config_worker(report: Report, sizes: Sizes, directory: Path) -> None:
     async with start_environment(directory) as made:
         await measure_config_worker(report, made, devices=sizes.of(200))
@@ -187,6 +196,7 @@ BENCHMARKS: dict[str, Callable[[Report, Sizes, Path], Awaitable[None]]] = {
     "render": rendering,
     "netconf-apply": netconf_apply,
     "onboard": onboarding,
+    "server": idle_server,
     "config-worker": config_worker,
     "controller-report": controller_report,
     "many-syncs": many_syncs,

@@ -25,6 +25,14 @@ def rss_mib(pid: int, *, peak: bool = False) -> float:
     raise LookupError(f"{name} of process {pid}")
 
 
+def pss_mib(pid: int) -> float:
+    """Return the resident memory with each shared page divided among its users, so that processes can be added up."""
+    for line in Path(f"/proc/{pid}/smaps_rollup").read_text().splitlines():
+        if line.startswith("Pss:"):
+            return int(line.split()[1]) / 1024
+    raise LookupError(f"Pss of process {pid}")
+
+
 @dataclass(frozen=True)
 class Usage:
     """The CPU time and the peak memory of a process, or their growth."""

@@ -4,27 +4,27 @@ import asyncio
 import shlex
 import shutil
 import sys
+from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import click
 
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.cli.system_options import override_options, system_options, validate_optional_namespace
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list
-from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.fleet.name_formats import is_dns_label
-from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
 from gitops_ctl.local.demos import stop_demos
 from gitops_ctl.local.git.gitea import GiteaDirectory
 from gitops_ctl.local.lab.control import stop_labs
+from gitops_ctl.local.options import SystemOptions
 from gitops_ctl.local.programs.binaries import list_assets_warnings
 from gitops_ctl.local.progress import open_progress
 from gitops_ctl.local.state import SystemDirectory, SystemState, default_directory
-from gitops_ctl.local.system import Provider, UpRequest, bring_up, run_in_foreground, take_down, uses_kind
+from gitops_ctl.local.system import Provider, bring_up, require_no_server, run_in_foreground, take_down, uses_kind
 
 _directory = click.option(
     "--directory",
@@ -33,12 +33,6 @@ _directory = click.option(
     show_default="$XDG_STATE_HOME/gitops-ctl/local",
     help="State directory of the local system.",
 )
-
-
-def _validate_namespace(_context: click.Context, _option: click.Parameter, value: str | None) -> str:
-    if value is not None and not is_dns_label(value):
-        raise click.BadParameter(f"{value!r} is not a namespace: use up to 63 lower-case letters, digits and inner '-'")
-    return value or ""
 
 
 @click.command()
@@ -56,7 +50,6 @@ def _validate_namespace(_context: click.Context, _option: click.Parameter, value
     help="auto uses kind if a container engine is running, otherwise local processes.",
 )
 @click.option("--foreground", is_flag=True, help="Run in the foreground until Ctrl-C.")
-@click.option("--audit", is_flag=True, help="Enable the API server's audit log.")
 @click.option(
     "--nodes",
     type=click.IntRange(0, 1000),
@@ -67,17 +60,18 @@ def _validate_namespace(_context: click.Context, _option: click.Parameter, value
 @click.option(
     "--devices",
     metavar="NAMESPACE",
-    callback=_validate_namespace,
+    callback=validate_optional_namespace,
     help="Run the network worker for the CiscoDevices of this namespace on this machine. Default: the one that "
     "`onboard` used here.",
 )
 @click.option(
     "--controllers",
     metavar="NAMESPACE",
-    callback=_validate_namespace,
+    callback=validate_optional_namespace,
     help="Run a worker for each NetworkController of this namespace on this machine.",
 )
 @click.option("--manager/--no-manager", default=True, show_default=True, help="Install gitops-ctl and run its manager.")
+@system_options
 @_directory
 @output_option
 def up(  # noqa: PLR0913 - one parameter per option
@@ -86,14 +80,11 @@ def up(  # noqa: PLR0913 - one parameter per option
     context: str | None,
     provider: str,
     foreground: bool,
-    audit: bool,
-    nodes: int,
-    forge: bool,
-    devices: str,
-    controllers: str,
     manager: bool,
+    reset: bool,
     directory: Path,
     output: OutputFormat,
+    **parts: Any,
 ) -> None:
     """Start Kubernetes and the manager on this machine, and print the kubeconfig.
 
@@ -102,55 +93,48 @@ def up(  # noqa: PLR0913 - one parameter per option
     x86-64 they are built from Go modules).
 
     Nothing is installed into a cluster given with --kubeconfig; use `gitops-ctl bootstrap` for that. kind is not used
-    with --audit, --nodes, --forge, --devices, --controllers or --foreground.
+    with --foreground, or with --audit, --nodes, --forge, --devices, --controllers or --listen, which are remembered for
+    the next start. To run for good, use `gitops-ctl server install`.
     """
-    process_only = {
-        "--forge": forge,
-        "--foreground": foreground,
-        "--audit": audit,
-        "--nodes": nodes,
-        "--devices": devices,
-        "--controllers": controllers,
-    }
-    if (option := next(filter(process_only.get, process_only), "")) and (
-        kubeconfig is not None or provider == Provider.KIND.value
-    ):
-        raise click.UsageError(f"{option} requires the processes provider")
+    is_elsewhere = kubeconfig is not None or provider == Provider.KIND.value
+    _require_compatible({"foreground": foreground, **parts}, is_elsewhere=is_elsewhere, manager=manager)
     if context and kubeconfig is None:
         raise click.UsageError("--context requires --kubeconfig")
-    if (devices or controllers) and not manager:
-        raise click.UsageError(f"{'--devices' if devices else '--controllers'} requires the manager; omit --no-manager")
-    request = UpRequest(
-        directory=directory.absolute(),
-        kubeconfig=kubeconfig and kubeconfig.absolute(),
-        context=context,
-        provider=Provider(provider),
-        options=ControlPlaneOptions(audit=audit, nodes=nodes),
-        manager=manager,
-        forge=forge,
-        devices=devices,
-        controllers=controllers,
+    system = SystemDirectory(directory.absolute())
+    require_no_server(system)
+    options = SystemOptions() if is_elsewhere else _choose_options(system, parts, reset=reset)
+    request = options.build_request(system.path, manager=manager)
+    request = replace(
+        request, kubeconfig=kubeconfig and kubeconfig.absolute(), context=context, provider=Provider(provider)
     )
-    request = _add_onboarded_devices(request)
     echo(*(list_assets_warnings() if kubeconfig is None else ()), err=True)
-    clock = SystemClock()
     with open_progress(sys.stderr) as progress:
         if foreground:
-            reason = asyncio.run(run_in_foreground(request, progress=progress, clock=clock))
-            if reason:
-                raise TerminalError(reason, code=ErrorCode.LOCAL_SYSTEM, subject=str(directory))
+            if not system.is_locked():
+                options.save(system)
+            asyncio.run(run_in_foreground(request, progress=progress, clock=SystemClock()))
             return
-        state = asyncio.run(bring_up(request, progress=progress, clock=clock))
+        state = asyncio.run(bring_up(request, progress=progress, clock=SystemClock()))
+    if not is_elsewhere:
+        options.save(system)
     write_result(_build_result(state), form=output)
     if output in (OutputFormat.TABLE, OutputFormat.WIDE):
-        _print_next_steps(state, SystemDirectory(request.directory))
+        _print_next_steps(state, system)
 
 
-def _add_onboarded_devices(request: UpRequest) -> UpRequest:
-    """Without their worker, the devices would keep the status of their last comparison."""
-    if request.devices or request.kubeconfig or not request.manager or request.provider is Provider.KIND:
-        return request
-    return replace(request, devices=_find_onboarded_namespace(SystemDirectory(request.directory)))
+def _require_compatible(parts: Mapping[str, object], *, is_elsewhere: bool, manager: bool) -> None:
+    for name in filter(parts.get, parts):
+        if is_elsewhere:
+            raise click.UsageError(f"--{'name' if name == 'names' else name} requires the processes provider")
+        if name in ("devices", "controllers") and not manager:
+            raise click.UsageError(f"--{name} requires the manager; omit --no-manager")
+
+
+def _choose_options(system: SystemDirectory, parts: Mapping[str, Any], *, reset: bool) -> SystemOptions:
+    """Without their worker, onboarded devices would keep the status of their last comparison."""
+    options = SystemOptions() if reset else SystemOptions.load(system)
+    onboarded = "" if system.is_server else _find_onboarded_namespace(system)
+    return override_options(replace(options, devices=onboarded or options.devices), parts)
 
 
 def _find_onboarded_namespace(system: SystemDirectory) -> str:
@@ -201,6 +185,7 @@ def down(purge: bool, directory: Path) -> None:
     Without --directory, it also stops the lab, and stops and removes any demo that is still running.
     """
     system = SystemDirectory(directory.absolute())
+    require_no_server(system)
     demos = asyncio.run(stop_demos(system.path))
     for name in demos:
         echo(f"stopped and removed `gitops-ctl {name}`", err=True)

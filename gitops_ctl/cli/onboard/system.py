@@ -17,10 +17,10 @@ from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.kubeconfig import read_current_context
 from gitops_ctl.kube.resources import ROLE, SECRET
-from gitops_ctl.local.cluster.control_plane import ControlPlaneOptions
+from gitops_ctl.local.options import SystemOptions
 from gitops_ctl.local.progress import open_progress
 from gitops_ctl.local.state import SystemDirectory, SystemState, default_directory
-from gitops_ctl.local.system import Provider, UpRequest, bring_up, take_down
+from gitops_ctl.local.system import Provider, bring_up, take_down
 
 _WORKERS_ROLE = "gitops-ctl-device-workers"
 
@@ -76,13 +76,15 @@ class TargetSystem:
         """Have the local system run with the device worker. Its data and its other parts are kept."""
         if self.local is None:
             return
-        request = UpRequest(self.local.path, provider=Provider.PROCESSES, manager=True, devices=namespace)
+        options = replace(SystemOptions.load(self.local), devices=namespace)
         if (state := self.get_running_state()) and not state.devices and state.kind == "processes":
-            options = ControlPlaneOptions(audit=bool(state.audit_log), nodes=state.nodes)
-            request = replace(request, options=options, forge=bool(state.forge), controllers=state.controllers)
+            options = replace(options, nodes=state.nodes, audit=bool(state.audit_log), forge=bool(state.forge))
+            options = replace(options, controllers=state.controllers)
             await take_down(self.local, purge=False)
+        request = replace(options.build_request(self.local.path), provider=Provider.PROCESSES)
         with open_progress(sys.stderr) as progress:
             await bring_up(request, progress=progress, clock=SystemClock())
+        options.save(self.local)
 
     async def fetch_state(self, tenant: Tenant) -> LiveState:
         """Read a running system."""

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Final
 
 import pygit2
-from pygit2.enums import ConfigLevel, CredentialType
+from pygit2.enums import ConfigLevel, CredentialType, Option
 from pygit2.remotes import TransferProgress
 
 from gitops_ctl.core.codes import ErrorCode
@@ -195,6 +195,9 @@ def configure_libgit2(request: FetchRequest, scratch: Path) -> None:
     settings.homedir = str(scratch)
     for level in (ConfigLevel.SYSTEM, ConfigLevel.XDG, ConfigLevel.GLOBAL, ConfigLevel.PROGRAMDATA):
         settings.search_path[level] = str(scratch)
+    if request.url.scheme == "file":
+        # A service reads repositories of other users. libgit2 runs no hooks or commands of a repository's configuration.
+        pygit2.option(Option.SET_OWNER_VALIDATION, False)
     if request.ca:
         ca_file = scratch / "ca.pem"
         ca_file.write_bytes(request.ca)

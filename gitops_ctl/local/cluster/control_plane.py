@@ -1,4 +1,4 @@
-"""A real Kubernetes control plane, run as processes on the loopback address.
+"""A real Kubernetes control plane, run as processes. Only the API server can listen on more than loopback.
 
 etcd accepts only certificates from its own CA, the API server rejects anonymous requests, and all processes die with
 this one.
@@ -10,9 +10,10 @@ its ServiceAccount. Before that, a new namespace cannot run or terminate anythin
 import asyncio
 import ssl
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
+from ipaddress import ip_address
 from pathlib import Path
 
 import yaml
@@ -27,13 +28,16 @@ from gitops_ctl.local.certificates import (
     write_kubeconfig,
     write_private,
 )
+from gitops_ctl.local.cluster.encryption import ensure_encryption_config
 from gitops_ctl.local.cluster.kwok import Kwok, build_kwok_argv, build_node
-from gitops_ctl.local.ports import LOOPBACK, pick_ports
+from gitops_ctl.local.cluster.store import QUOTA_BYTES, SNAPSHOT_ENTRIES
+from gitops_ctl.local.ports import LOOPBACK, format_url, pick_ports
 from gitops_ctl.local.processes import (
     GO_GC_ENVIRONMENT,
     ProcessExit,
     ProcessGroup,
     ProcessSpec,
+    ProcessStatus,
     get_timer_slack_environment,
 )
 from gitops_ctl.local.programs.binaries import Binaries
@@ -42,6 +46,7 @@ from gitops_ctl.local.state import SystemDirectory
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
 _PORT_TAKEN = "address already in use"
+_SMALL_HEAP_ENVIRONMENT: Mapping[str, str] = {"GOGC": "50"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +55,8 @@ class ControlPlaneOptions:
 
     Attributes:
         audit: log the metadata of each request to `logs/audit.log`.
-        durable: let etcd fsync. Without it, a power failure may lose data, but a kill does not.
+        durable: the system is meant to last: etcd fsyncs, Secrets are encrypted, and memory is saved rather than CPU.
+            Without it, a power failure may lose data, but a kill does not.
         controllers: run the controller-manager and the scheduler, for garbage collection and Pod placement.
         nodes: number of Nodes to simulate, with kwok if available, else with the simulated kubelet.
         node_names: names of the first Nodes; the others are `node-0` and so on.
@@ -59,6 +65,9 @@ class ControlPlaneOptions:
         start_timeout_s: time limit for the whole start.
         feature_gates: gates to enable in all components.
         api_versions: API versions to serve that are off by default.
+        address: where the API server listens.
+        port: its port; 0 for that of the last start, or else any free one.
+        names: further names and addresses in its certificate.
     """
 
     audit: bool = False
@@ -71,6 +80,9 @@ class ControlPlaneOptions:
     start_timeout_s: float = 90.0
     feature_gates: tuple[str, ...] = ()
     api_versions: tuple[str, ...] = ()
+    address: str = LOOPBACK
+    port: int = 0
+    names: tuple[str, ...] = ()
 
 
 class ControlPlane:
@@ -105,6 +117,10 @@ class ControlPlane:
         """Process ids by component name."""
         return self._processes.pids
 
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        return self._processes.statuses
+
     async def start(self) -> Path:
         """Start all components, wait until they are ready, and return the administrator's kubeconfig.
 
@@ -130,9 +146,9 @@ class ControlPlane:
             raise
         return self.directory.admin_kubeconfig
 
-    async def first_exit(self) -> ProcessExit:
-        """Wait until any component exits. The others keep running."""
-        return await self._processes.first_exit()
+    async def keep_running(self, on_restart: Callable[[ProcessExit], None]) -> None:
+        """Restart each component that exits, on the same ports, until cancelled."""
+        await self._processes.keep_running(clock=self._clock, on_restart=on_restart)
 
     async def stop(self, *, graceful: bool = True) -> None:
         """Stop all components, the API server before etcd. See `ProcessGroup.stop`."""
@@ -143,10 +159,13 @@ class ControlPlane:
         return issue_kubeconfig(self.directory, name, server=self.url, user=user, groups=groups, clock=self._clock)
 
     async def _start_store_and_server(self) -> None:
+        if self._options.durable:
+            ensure_encryption_config(self.directory)
         ports = self.directory.ports()
         for _ in range(_START_ATTEMPTS):
             ports = pick_ports(4, preferred=ports)
-            self.url = f"https://{LOOPBACK}:{ports[2]}"
+            ports = (*ports[:2], self._options.port or ports[2], ports[3])
+            self.url = format_url(self._get_own_address(), ports[2])
             admin = self.kubeconfig_for("admin", user="gitops-ctl:admin", groups=("system:masters",))
             await self._processes.spawn(self._build_etcd(ports))
             await self._processes.spawn(self._build_apiserver(ports))
@@ -155,10 +174,13 @@ class ControlPlane:
                 self.directory.remember_ports(ports)
                 return
             await self._processes.stop()
-            if _PORT_TAKEN not in ended.tail:
+            if _PORT_TAKEN not in ended.tail or (self._options.port and ended.name != "etcd"):
                 raise _build_error(f"{ended.name} {ended.cause}: {ended.tail}", ended.log)
             ports = ()
         raise _build_error("every start attempt found a port already in use", self.directory.logs)
+
+    def _get_own_address(self) -> str:
+        return LOOPBACK if ip_address(self._options.address).is_unspecified else self._options.address
 
     async def _start_controllers(self) -> None:
         await self._processes.spawn(self._build_controller_manager())
@@ -243,23 +265,26 @@ class ControlPlane:
             "peer-key-file": key,
             "peer-trusted-ca-file": ca.certificate_path,
             "peer-client-cert-auth": "true",
-            "quota-backend-bytes": 8 * 1024**3,
+            "quota-backend-bytes": QUOTA_BYTES,
             "auto-compaction-retention": "10m",
             "log-level": "warn",
         }
-        if not self._options.durable:
+        if self._options.durable:
+            # By default 100,000 writes stay in memory, and five write-ahead logs of 64 MB on disk.
+            flags |= {"snapshot-count": SNAPSHOT_ENTRIES, "max-wals": 1}
+        else:
             flags["unsafe-no-fsync"] = "true"
         self.directory.etcd.mkdir(exist_ok=True, mode=0o700)
         if self._binaries.has_old_etcd:
             del flags["listen-client-http-urls"]
             flags["logger"] = "zap"
             if not (self.directory.etcd / "member").exists():
-                self.directory.old_etcd_marker.touch()
+                write_private(self.directory.old_etcd_marker, b"", durable=True)
         return self._build_spec("etcd", self._binaries.etcd, flags)
 
     def _build_apiserver(self, ports: tuple[int, ...]) -> ProcessSpec:
         ca = _open_ca(self.directory, self._clock)
-        certificate, key = ca.issue_server("kube-apiserver")
+        certificate, key = ca.issue_server("kube-apiserver", hosts=(self._get_own_address(), *self._options.names))
         etcd_ca = CertificateAuthority(self.directory.certs, "etcd-ca", clock=self._clock)
         etcd_certificate, etcd_key = etcd_ca.issue_client("etcd-client", user="kube-apiserver")
         signing_key, public_key = ensure_service_account_key(self.directory.certs)
@@ -268,7 +293,9 @@ class ControlPlane:
             "etcd-cafile": etcd_ca.certificate_path,
             "etcd-certfile": etcd_certificate,
             "etcd-keyfile": etcd_key,
-            "bind-address": LOOPBACK,
+            "bind-address": self._options.address,
+            # Without it, the server does not start on a machine that has no default route.
+            "advertise-address": LOOPBACK,
             "secure-port": ports[2],
             "cert-dir": self.directory.certs,
             "client-ca-file": ca.certificate_path,
@@ -290,6 +317,8 @@ class ControlPlane:
         if self._binaries.has_old_etcd:
             # Streaming lists wait for progress notifications that this etcd does not send.
             flags["feature-gates"] = "WatchList=false"
+        if self._options.durable:
+            flags["encryption-provider-config"] = self.directory.encryption_config
         if self._options.api_versions:
             flags["runtime-config"] = ",".join(f"{version}=true" for version in self._options.api_versions)
         return self._build_spec("kube-apiserver", self._binaries.kube_apiserver, flags | self._configure_audit())
@@ -306,12 +335,12 @@ class ControlPlane:
         }
         write_private(policy, yaml.safe_dump(rules).encode())
         self.directory.logs.mkdir(exist_ok=True)
-        # The size is in megabytes. Readers resume from an offset, which rotation at the default of 100 would
-        # invalidate.
+        # The size is in megabytes. Tests resume reading from an offset, which a rotation would invalidate.
         return {
             "audit-policy-file": policy,
             "audit-log-path": self.directory.logs / "audit.log",
-            "audit-log-maxsize": 2048,
+            "audit-log-maxsize": 100 if self._options.durable else 2048,
+            "audit-log-maxbackup": 5,
         }
 
     def _build_controller_manager(self) -> ProcessSpec:
@@ -341,7 +370,8 @@ class ControlPlane:
     def _build_spec(self, name: str, program: Path, flags: Mapping[str, object]) -> ProcessSpec:
         gates = (f"--feature-gates={gate}=true" for gate in self._options.feature_gates if name.startswith("kube-"))
         argv = (str(program), *(f"--{flag}={value}" for flag, value in flags.items()), *gates)
-        environment = {**GO_GC_ENVIRONMENT, **get_timer_slack_environment()}
+        memory = _SMALL_HEAP_ENVIRONMENT if self._options.durable else GO_GC_ENVIRONMENT
+        environment = {**memory, **get_timer_slack_environment()}
         return ProcessSpec(name, argv, self.directory.logs / f"{name}.log", environment=environment)
 
 

@@ -59,7 +59,7 @@ class KindManager:
         self.url = config.host
         await self._manager.start()
 
-    async def first_exit(self) -> NoReturn:
+    async def keep_running(self) -> NoReturn:
         """Wait forever: kind owns the components, and the manager is restarted when it exits."""
         while True:
             await asyncio.Event().wait()

@@ -17,7 +17,7 @@ import os
 import pwd
 import re
 import secrets
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -31,7 +31,14 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
 from gitops_ctl.local.certificates import CertificateAuthority, write_private
 from gitops_ctl.local.ports import LOOPBACK, pick_ports
-from gitops_ctl.local.processes import GO_GC_ENVIRONMENT, ProcessExit, ProcessGroup, ProcessSpec, read_log_tail
+from gitops_ctl.local.processes import (
+    GO_GC_ENVIRONMENT,
+    ProcessExit,
+    ProcessGroup,
+    ProcessSpec,
+    ProcessStatus,
+    read_log_tail,
+)
 from gitops_ctl.local.programs.binaries import download_programs
 from gitops_ctl.local.programs.builder import ProgramBuilder
 from gitops_ctl.local.programs.conda import GITEA_PACKAGE
@@ -205,6 +212,10 @@ class GiteaServer:
     def pids(self) -> Mapping[str, int]:
         return self._processes.pids
 
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        return self._processes.statuses
+
     async def start(self) -> None:
         """Start Gitea, wait until it responds, and create the standard accounts.
 
@@ -239,6 +250,10 @@ class GiteaServer:
     async def first_exit(self) -> ProcessExit:
         """Wait until Gitea exits."""
         return await self._processes.first_exit()
+
+    async def keep_running(self, on_restart: Callable[[ProcessExit], None]) -> None:
+        """Restart Gitea whenever it exits, until cancelled."""
+        await self._processes.keep_running(clock=self._clock, on_restart=on_restart)
 
     async def stop(self) -> None:
         """Stop Gitea if it is running."""

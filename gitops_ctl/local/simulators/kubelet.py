@@ -29,6 +29,8 @@ _LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases
 _MANAGER: Final = "simulated-kubelet"
 _HEARTBEAT_S: Final = 10.0
 _LEASE_S: Final = 40
+_MARKED_NOT_READY: Final = {"ContainersReady": "True", "Ready": "False"}
+"""What Kubernetes does to the Pods of a Node that missed its heartbeats, as during an outage of the API server."""
 
 
 class SimulatedKubelet:
@@ -77,10 +79,7 @@ class SimulatedKubelet:
             }
             await self._client.apply(f"{_LEASES}/{name}", lease, manager=_MANAGER, force=True)
             self._renewed_s[name] = clock.boot_s()
-        conditions = {
-            get_str(item, "type"): get_str(item, "status") for item in get_objects(node, "status", "conditions")
-        }
-        if conditions.get("Ready") != "True":
+        if _get_conditions(node).get("Ready") != "True":
             await self._patch_status(NODE.path(name=name), node, _build_node_status(to_rfc3339(clock.wall())))
 
     async def _reconcile_pod(self, key: NamespacedName, pod: JsonObject) -> None:
@@ -94,11 +93,17 @@ class SimulatedKubelet:
             await self._patch_status(path, pod, _build_running_status(pod, str(next(self._addresses)), now))
         elif phase == "Running" and is_job:
             await self._patch_status(path, pod, _build_completed_status(pod, now))
+        elif phase == "Running" and _get_conditions(pod).items() >= _MARKED_NOT_READY.items():
+            await self._patch_status(path, pod, _build_running_status(pod, get_str(pod, "status", "podIP"), now))
 
     async def _patch_status(self, path: str, current: JsonObject, status: JsonObject) -> None:
         version = get_str(current, "metadata", "resourceVersion")
         patch: JsonObject = {"metadata": {"resourceVersion": version}, "status": status}
         await self._client.patch_merge(path, patch, manager=_MANAGER, subresource="status")
+
+
+def _get_conditions(obj: JsonObject) -> dict[str, str]:
+    return {get_str(item, "type"): get_str(item, "status") for item in get_objects(obj, "status", "conditions")}
 
 
 def _build_eviction(key: NamespacedName, uid: str) -> JsonObject:

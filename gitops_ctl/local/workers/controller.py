@@ -5,9 +5,10 @@ that is bound to it.
 """
 
 import asyncio
+import os
 import shutil
 import sys
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -22,7 +23,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import POD
 from gitops_ctl.local.manager import RestartingProcess
 from gitops_ctl.local.processes import ProcessSpec
-from gitops_ctl.local.state import SystemDirectory
+from gitops_ctl.local.state import RUNTIME_VARIABLE, SystemDirectory
 from gitops_ctl.local.workers.device import WorkerPod, is_running, parse_pod, write_pod_kubeconfig
 from gitops_ctl.local.workers.runner import RENEW_S, WorkerRunner
 from gitops_ctl.local.workers.volumes import mount_volumes
@@ -69,12 +70,15 @@ class ControllerWorkerRunner(WorkerRunner):
         self, directory: SystemDirectory, namespace: str, *, url: str, clock: Clock, log: Callable[[str], None]
     ) -> None:
         super().__init__(directory, namespace, url=url, clock=clock, log=log)
-        self._home = directory.controllers / namespace
+        self._home = Path(os.environ.get(RUNTIME_VARIABLE) or directory.controllers) / namespace
         self._pods: dict[str, _LocalPod] = {}
 
     def start(self) -> None:
         shutil.rmtree(self._home, ignore_errors=True)  # credentials that a killed system left behind
         super().start()
+
+    def _list_processes(self) -> Iterable[RestartingProcess | None]:
+        return [local.process for local in self._pods.values()]
 
     async def _stop_processes(self, *, graceful: bool) -> None:
         await asyncio.gather(*(self._remove(uid, graceful=graceful) for uid in list(self._pods)))

@@ -10,8 +10,6 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-import yaml
-
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import TerminalError
@@ -19,7 +17,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.fleet.names import WORKER_TEMPLATE_DIGEST
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.local.certificates import write_private
+from gitops_ctl.local.certificates import build_kubeconfig, write_private
 from gitops_ctl.local.cluster.control_plane import issue_kubeconfig
 from gitops_ctl.local.manager import build_client
 from gitops_ctl.local.processes import ProcessSpec
@@ -130,15 +128,7 @@ async def write_token_kubeconfig(
     token = await request_token(kubelet, account=account, lifetime_s=TOKEN_LIFETIME_S, bound_to=bound_to)
     token_file = path.with_suffix(".token")
     write_private(token_file, token.encode())
-    obj = {
-        "apiVersion": "v1",
-        "kind": "Config",
-        "clusters": [{"name": "local", "cluster": {"server": server, "certificate-authority": str(ca)}}],
-        "users": [{"name": "worker", "user": {"tokenFile": token_file.name}}],
-        "contexts": [{"name": "local", "context": {"cluster": "local", "user": "worker"}}],
-        "current-context": "local",
-    }
-    write_private(path, yaml.safe_dump(obj, sort_keys=False).encode())
+    write_private(path, build_kubeconfig(server=server, ca=ca, user="worker", login={"tokenFile": token_file.name}))
     return path
 
 

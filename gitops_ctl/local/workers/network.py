@@ -4,7 +4,7 @@ The process follows the worker's Pod: it starts when the Pod runs, is replaced w
 is deleted.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
 from pathlib import Path
 from typing import Final
@@ -56,6 +56,9 @@ class NetworkWorkerRunner(WorkerRunner):
         self._renew_at_s = self._clock.boot_s() + RENEW_S
         if self._pod is None:
             await self._start_process(pod, kubeconfig)
+
+    def _list_processes(self) -> Iterable[RestartingProcess | None]:
+        return (self._process,)
 
     async def _follow_pods(self, client: KubeClient) -> None:
         await self.reconcile(await find_worker_pod(client, namespace=self._namespace, plane=_PLANE))

@@ -2,15 +2,14 @@
 
 import asyncio
 from abc import ABC, abstractmethod
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterable, Mapping
 from typing import ClassVar, Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.local.manager import RestartingProcess, build_client
-from gitops_ctl.local.processes import ProcessExit, ProcessSpec
+from gitops_ctl.local.processes import ProcessExit, ProcessSpec, ProcessStatus, cancel_task
 from gitops_ctl.local.state import SystemDirectory
 from gitops_ctl.local.workers.device import TOKEN_LIFETIME_S, WorkerPod
 
@@ -33,17 +32,23 @@ class WorkerRunner(ABC):
         self._log = log
         self._task: asyncio.Task[None] | None = None
 
+    @property
+    def statuses(self) -> Mapping[str, ProcessStatus]:
+        """The status of each worker process by name."""
+        return {name: item for process in self._list_processes() if process for name, item in process.statuses.items()}
+
     def start(self) -> None:
         """Follow the Pods in the background."""
         self._task = asyncio.create_task(self._run(), name=f"follow the Pods of {self.title}")
 
     async def stop(self, *, graceful: bool = True) -> None:
         """Stop the workers. If `graceful`, they get time to finish a write."""
-        if self._task is not None:
-            self._task.cancel()
-            with suppress(asyncio.CancelledError):
-                await self._task
+        await cancel_task(self._task)
         await self._stop_processes(graceful=graceful)
+
+    @abstractmethod
+    def _list_processes(self) -> Iterable[RestartingProcess | None]:
+        """Return the process of each Pod, or None for one that has not started."""
 
     @abstractmethod
     async def _follow_pods(self, client: KubeClient) -> None:

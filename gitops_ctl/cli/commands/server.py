@@ -1,0 +1,220 @@
+"""`gitops-ctl server`: install the controller as a systemd service, and give people access to it."""
+
+import os
+import textwrap
+from collections.abc import AsyncIterator, Sequence
+from contextlib import asynccontextmanager
+from pathlib import Path
+from typing import Any, Final
+
+import click
+
+from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.onboard.layout import DEFAULT_NAMESPACE
+from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, confirm, echo, output_option, write_result
+from gitops_ctl.cli.system_options import DEFAULT_PORT, override_options, system_options, validate_optional_namespace
+from gitops_ctl.core.clock import SystemClock
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError, Refused
+from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.fleet.name_formats import is_dns_label
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.local.certificates import MAX_ACCESS_DAYS, build_kubeconfig
+from gitops_ctl.local.cluster.control_plane import build_client_context
+from gitops_ctl.local.options import SystemOptions
+from gitops_ctl.local.server.installation import Step, plan_install, plan_uninstall, require_installable, require_root
+from gitops_ctl.local.server.people import Person, Role, grant_access, list_people, revoke_access
+from gitops_ctl.local.state import SERVER_DIRECTORY, SystemDirectory, SystemState, find_system
+
+_DEFAULTS: Final = {"devices": DEFAULT_NAMESPACE, "controllers": DEFAULT_NAMESPACE, "port": DEFAULT_PORT}
+
+_dry_run = click.option("--dry-run", is_flag=True, help="Show all that would be done and written; change nothing.")
+_yes = click.option("-y", "--yes", is_flag=True, help="Do not ask for confirmation.")
+_directory = click.option(
+    "--directory",
+    "system",
+    type=click.Path(file_okay=False, readable=False, path_type=Path),
+    callback=lambda _context, _option, path: SystemDirectory(path.absolute()) if path else find_system(),
+    help="State directory. Default: that of the server, or else that of `up`.",
+)
+
+
+def _validate_person(_context: click.Context, _argument: click.Parameter, value: str) -> str:
+    if not is_dns_label(value):
+        raise click.BadParameter(f"{value!r} is not a name: use up to 63 lower-case letters, digits and inner '-'")
+    return value
+
+
+@click.group()
+def server() -> None:
+    """Run the controller as a systemd service on this machine, and give people access to it."""
+
+
+@server.command()
+@click.option(
+    "--devices",
+    metavar="NAMESPACE",
+    callback=validate_optional_namespace,
+    help=f"Namespace of the switches. Default: {DEFAULT_NAMESPACE}.",
+)
+@click.option(
+    "--controllers",
+    metavar="NAMESPACE",
+    callback=validate_optional_namespace,
+    help=f"Namespace of the network controllers. Default: {DEFAULT_NAMESPACE}.",
+)
+@system_options
+@_dry_run
+@_yes
+def install(*, reset: bool, dry_run: bool, yes: bool, **parts: Any) -> None:
+    """Install and start the service, under its own user. Needs root.
+
+    Run it again to change an option, or after installing another release of gitops-ctl. The data and the other
+    options are kept.
+    """
+    if not dry_run or SERVER_DIRECTORY.exists():
+        require_root()
+    earlier = SystemOptions() if reset else SystemOptions.load(SystemDirectory(SERVER_DIRECTORY))
+    defaults = {name: value for name, value in _DEFAULTS.items() if not getattr(earlier, name)}
+    options = override_options(override_options(earlier, defaults), parts)
+    steps = plan_install(options)
+    _show_steps(steps, with_content=dry_run)
+    if dry_run:
+        return
+    require_installable(options)
+    _run_steps(steps, confirmed=yes)
+    echo(
+        "The server is running, and starts at each boot.",
+        "",
+        "next:",
+        "  sudo gitops-ctl server grant YOUR-NAME --role admin",
+        f"  gitops-ctl onboard --kubeconfig YOUR-NAME.kubeconfig -n {options.devices} --url REPOSITORY NAME=ADDRESS",
+    )
+
+
+@server.command()
+@click.option("--purge", is_flag=True, help="Also delete the data. Take a backup first.")
+@_dry_run
+@_yes
+def uninstall(*, purge: bool, dry_run: bool, yes: bool) -> None:
+    """Stop and remove the service. No device is changed, and the data is kept for the next `install`. Needs root."""
+    if not dry_run:
+        require_root()
+    if not (steps := plan_uninstall(purge=purge)):
+        echo("No server is installed.")
+        return
+    _show_steps(steps, with_content=False)
+    if not dry_run:
+        _run_steps(steps, confirmed=yes)
+        echo(f"The server is removed.{f' Its data is kept in {SERVER_DIRECTORY}.' * SERVER_DIRECTORY.exists()}")
+
+
+def _show_steps(steps: Sequence[Step], *, with_content: bool) -> None:
+    echo("This will:")
+    for step in steps:
+        echo(f"  - {step.text}", *(textwrap.indent(step.content, " " * 6).splitlines() if with_content else ()))
+    echo("")
+
+
+def _run_steps(steps: Sequence[Step], *, confirmed: bool) -> None:
+    if not confirmed:
+        confirm("Go on?", hint="in a script, pass --yes")
+    for step in steps:
+        step.run()
+
+
+@server.command()
+@click.argument("name", callback=_validate_person)
+@click.option(
+    "--role",
+    type=click.Choice([role.value for role in Role]),
+    default=Role.VIEWER.value,
+    show_default=True,
+    help="A viewer reads all but Secrets. An operator may also suspend, resume and reconcile. An admin may do anything.",
+)
+@click.option("--file", type=click.Path(path_type=Path), help="The new kubeconfig. Default: NAME.kubeconfig.")
+@click.option("--days", type=click.IntRange(1, MAX_ACCESS_DAYS), default=365, show_default=True, help="Its lifetime.")
+@_directory
+def grant(*, name: str, role: str, file: Path | None, days: int, system: SystemDirectory) -> None:
+    """Write a kubeconfig for the person NAME. It replaces any that this person had.
+
+    Who may change a device is still decided by the trust policy in Git; see `gitops-ctl trust`.
+    """
+    file = file or Path(f"{name}.kubeconfig")
+    url = _require_running(system).url
+    url = SystemOptions.load(system).format_public_url(url)
+
+    async def request() -> str:
+        async with _connect(system) as client:
+            return await grant_access(client, name, Role(role), days=days)
+
+    try:
+        stream = open(file, "xb", opener=lambda path, flags: os.open(path, flags, 0o600))  # noqa: SIM115
+    except FileExistsError:
+        raise Refused("this file exists", code=ErrorCode.USAGE, subject=str(file), hint="name another --file") from None
+    with stream:
+        try:
+            login = {"token": run_async(request())}
+            stream.write(build_kubeconfig(server=url, ca=system.certs / "ca.crt", user=name, login=login))
+        except BaseException:
+            file.unlink()
+            raise
+        if os.geteuid() == 0 and "SUDO_UID" in os.environ:
+            os.fchown(stream.fileno(), int(os.environ["SUDO_UID"]), int(os.environ.get("SUDO_GID", "-1")))
+    echo(f"{name} is {role} of {url} for {days} days. Hand over {file} as you would a password.")
+
+
+@server.command()
+@_directory
+@output_option
+def people(*, system: SystemDirectory, output: OutputFormat) -> None:
+    """List the people who were given access."""
+
+    async def fetch() -> list[Person]:
+        async with _connect(system) as client:
+            return await list_people(client)
+
+    now, rows, items = SystemClock().wall(), [], []
+    for person in run_async(fetch()):
+        expires, is_expired = to_rfc3339(person.expires), person.expires <= now
+        rows.append((person.name, person.role, f"{expires}{' (expired)' * is_expired}"))
+        items.append({"name": person.name, "role": person.role, "expires": expires, "expired": is_expired})
+    data: JsonObject = {"people": items}
+    table = Table(("NAME", "ROLE", "EXPIRES"), tuple(rows))
+    write_result(CommandResult("People", data, table, tuple(row[0] for row in rows)), form=output)
+
+
+@server.command()
+@click.argument("name", callback=_validate_person)
+@_directory
+def revoke(*, name: str, system: SystemDirectory) -> None:
+    """End the access of the person NAME. Their key in the trust policy is not touched."""
+
+    async def delete() -> bool:
+        async with _connect(system) as client:
+            return await revoke_access(client, name)
+
+    if not run_async(delete()):
+        raise Refused(f"{name} has no access", code=ErrorCode.USAGE, hint="`gitops-ctl server people` lists the names")
+    echo(f"{name} has no access any more. To stop their commits too, remove their key from the trust policy.")
+
+
+def _require_running(system: SystemDirectory) -> SystemState:
+    if system.is_server:
+        require_root()
+    if (state := system.state()) is None or state.kind != "processes":
+        hint = "run `systemctl start gitops-ctl`" if system.is_server else "run `sudo gitops-ctl server install`"
+        raise BlockedError(
+            "no server is running", code=ErrorCode.CLUSTER_UNREACHABLE, subject=str(system.path), hint=hint
+        )
+    return state
+
+
+@asynccontextmanager
+async def _connect(system: SystemDirectory) -> AsyncIterator[KubeClient]:
+    """Root does not load the service's kubeconfig, which could name a program to run."""
+    url = _require_running(system).url
+    async with connect(ClusterConfig(url, tls=build_client_context(system, system.admin_kubeconfig))) as client:
+        yield client

@@ -1,0 +1,1 @@
+"""A local system as a systemd service, and the access of its users."""

@@ -1,0 +1,84 @@
+# The roles of `gitops-ctl server grant`. An account is named ROLE.PERSON.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: gitops-ctl-people
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-ctl-viewer
+rules:
+  - apiGroups:
+      [gitops-ctl.dev, cisco.vk, config.cisco.vk, ops.cisco.vk, ichor.maesh.dev, worker.gpustack.ai, kueue.x-k8s.io]
+    resources: ["*"]
+    verbs: [get, list, watch]
+  - apiGroups: ["", apps, coordination.k8s.io, events.k8s.io]
+    resources: [namespaces, nodes, pods, deployments, leases, events]
+    verbs: [get, list, watch]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [gitops-ctl-topology-policy, gitops-ctl-topology-ledger]
+    verbs: [get, list, watch]
+---
+# An operator has this role in addition.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-ctl-operator
+rules:
+  - apiGroups: [gitops-ctl.dev]
+    resources: [gitsources, syncs]
+    verbs: [patch]
+  - apiGroups: [config.cisco.vk]
+    resources: [iosxeconfigs, networkcontrollerconfigs]
+    verbs: [patch]
+---
+# RBAC cannot limit a patch to some fields.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: gitops-ctl-operators
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [gitops-ctl.dev, config.cisco.vk]
+        apiVersions: ["*"]
+        resources: ["*"]
+        operations: [UPDATE]
+  matchConditions:
+    - name: an-operator-writes
+      expression: request.userInfo.username.startsWith('system:serviceaccount:gitops-ctl-people:operator.')
+  variables:
+    - name: versions
+      expression: "[dyn(oldObject), dyn(object)]"
+    - name: controls
+      expression: "request.resource.group == 'gitops-ctl.dev' ? ['suspend'] : []"
+    - name: annotations
+      expression: variables.versions.map(o, o.metadata.?annotations.orValue({}))
+    - name: suspends
+      expression: "!oldObject.spec.?suspend.orValue(false) && object.spec.?suspend.orValue(false)"
+    - name: applied
+      expression: variables.versions.map(o, o.metadata.?managedFields.orValue([]).filter(m, m.operation == 'Apply'))
+  validations:
+    - expression: >-
+        variables.versions.all(a, variables.versions.all(b,
+          a.spec.all(key, key in variables.controls || (key in b.spec && a.spec[key] == b.spec[key]))))
+      message: an operator may suspend, resume and reconcile; change the spec with a signed commit
+    - expression: >-
+        variables.annotations.all(a, variables.annotations.all(b,
+          a.all(key, key == 'gitops-ctl.dev/requested-at' || (key in b && a[key] == b[key])))) &&
+        ['labels', 'finalizers', 'ownerReferences'].all(key,
+          variables.versions[0].metadata[?key] == variables.versions[1].metadata[?key])
+      message: an operator may suspend, resume and reconcile; change the metadata with a signed commit
+    - expression: variables.suspends || variables.applied[0] == variables.applied[1]
+      message: Git sets this field, so only a signed commit changes it
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: gitops-ctl-operators
+spec:
+  policyName: gitops-ctl-operators
+  validationActions: [Deny]

@@ -1,0 +1,131 @@
+"""A server as its unit runs it, an administrator with a checkout, and a remote repository.
+
+A shell loop takes the place of systemd. It runs in a mount namespace of its own, in which the state directory can be a
+small file system.
+"""
+
+import json
+import os
+import shlex
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator, Mapping
+from contextlib import closing, contextmanager, suppress
+from http.client import HTTPException, HTTPSConnection
+from pathlib import Path
+from typing import Any
+
+from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
+from gitops_ctl.local.cluster.control_plane import build_client_context
+from gitops_ctl.local.processes import build_child_argv
+from gitops_ctl.local.state import SystemDirectory, SystemState
+from tests.support.runner.cli import CommandResult
+from tests.support.runner.processes import is_running, until
+
+NAMESPACE = "network"
+_PROGRAM = (sys.executable, "-m", "gitops_ctl")
+
+
+class Server:
+    """`directory` is the state directory as this process reaches it."""
+
+    def __init__(self, directory: SystemDirectory, home: Path) -> None:
+        self.directory, self.home = directory, home
+        self.checkout, self.remote = home / "network", home / "network.git"
+        homes = dict.fromkeys(("HOME", "XDG_CONFIG_HOME", "XDG_STATE_HOME"), str(home))
+        git = {"GIT_CONFIG_GLOBAL": str(home / "gitconfig"), "GIT_CONFIG_NOSYSTEM": "1"}
+        self._environment = {**os.environ, **homes, **git, "KUBECONFIG": ""}
+
+    def wait_for_state(self) -> SystemState:
+        """Return the state once the supervisor that it names runs."""
+        found: list[SystemState] = []
+
+        def is_up() -> bool:
+            found[:] = [state] if (state := self.directory.state()) and is_running(state.supervisor) else []
+            return bool(found)
+
+        until(is_up, timeout_s=240, what="the server is up")
+        return found[0]
+
+    def run(self, *arguments: str, code: int | None = 0, environment: Mapping[str, str] = {}) -> CommandResult:
+        """Run gitops-ctl in the checkout, and require the exit code unless it is None."""
+        done = self._run((*_PROGRAM, *arguments), environment)
+        assert code in (None, done.code), f"{arguments}\n{done.out}\n{done.err}"
+        return done
+
+    def run_git(self, *arguments: str) -> None:
+        done = self._run(("git", *arguments), {})
+        assert done.code == 0, done.err
+
+    def run_kubectl(self, *arguments: str, code: int | None = 0) -> CommandResult:
+        access = f"--kubeconfig={self.directory.admin_kubeconfig}"
+        done = self._run((self.wait_for_state().kubectl, access, "-n", NAMESPACE, *arguments), {})
+        assert code in (None, done.code), done.err
+        return done
+
+    def list_objects(self, path: str) -> list[Any]:
+        """Return no objects while the API server is down."""
+        host = self.wait_for_state().url.removeprefix("https://")
+        context = build_client_context(self.directory, self.directory.admin_kubeconfig)
+        with suppress(OSError, HTTPException), closing(HTTPSConnection(host, context=context)) as connection:
+            connection.request("GET", path)
+            return json.load(connection.getresponse()).get("items", [])
+        return []
+
+    def grant(self, name: str, role: str) -> Path:
+        file = self.home / f"{name}-{role}.kubeconfig"
+        self.run("server", "grant", name, "--role", role, "--file", str(file), "--directory", str(self.directory.path))
+        return file
+
+    def onboard(self, devices: list[str], *, username: str, password: str) -> None:
+        """Do what docs/howto/server.md tells an administrator to do."""
+        self.run_git("init", "--quiet", "--bare", "--initial-branch=main", str(self.remote))
+        cluster = ("--kubeconfig", str(self.grant("lead", "admin")), "--url", self.remote.as_uri())
+        options = ("--yes", "--timeout=600", "-u", username, *cluster)
+        self.run("onboard", *options, *devices, environment={PASSWORD_VARIABLE: password})
+        self.run_git("remote", "add", "origin", self.remote.as_uri())
+
+    def _run(self, argv: tuple[str, ...], environment: Mapping[str, str]) -> CommandResult:
+        self.checkout.mkdir(exist_ok=True)
+        variables = {**self._environment, **environment}
+        done = subprocess.run(
+            argv,
+            cwd=self.checkout,
+            env=variables,
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        return CommandResult(done.returncode, done.stdout, done.stderr)
+
+
+@contextmanager
+def run_server(home: Path, *, disk_mib: int = 0) -> Iterator[Server]:
+    """Run a server until the end of the block. With `disk_mib`, its directory is a tmpfs of that size."""
+    path = home / "server"
+    path.mkdir(parents=True)
+    up = shlex.join(("up", "--foreground", "--directory", str(path)))
+    # The loop ends with this process, and the supervisor with the loop. Only the first start has options.
+    start = shlex.join(build_child_argv(_PROGRAM)).replace(f" {os.getpid()} ", " $$ ")
+    script = f"{start} {up} --devices {NAMESPACE} --controllers {NAMESPACE}; while sleep 1; do {start} {up}; done"
+    mount = f"mount -t tmpfs -o size={disk_mib}m tmpfs {shlex.quote(str(path))} || exit; " if disk_mib else ""
+    unshare = ("unshare", "--map-root-user", "--mount") if disk_mib else ()
+    argv = (*unshare, *build_child_argv(("/bin/sh", "-c", mount + script)))
+    with (home / "journal.log").open("wb") as log, subprocess.Popen(argv, stdout=log, stderr=log) as loop:
+        server = Server(SystemDirectory(Path(f"/proc/{loop.pid}/root{path}") if disk_mib else path), home)
+        pids: list[int] = []
+        try:
+            until(lambda: server.directory.options.exists() or loop.poll() is not None, timeout_s=120)
+            assert loop.poll() is None, (home / "journal.log").read_text()
+            server.wait_for_state()
+            yield server
+        finally:
+            with suppress(OSError):
+                state = server.directory.state()
+                pids = [status["pid"] for status in state.processes.values()] if state else []
+                if disk_mib:
+                    subprocess.run(["cp", "-r", server.directory.logs, home], check=False)
+            loop.send_signal(signal.SIGKILL)
+            until(lambda: not any(map(is_running, pids)))
