@@ -74,7 +74,7 @@ def build_image_sbom(archive: Path, architecture: str) -> dict[str, Any]:
     if not any(part.get("purl") == f"pkg:pypi/gitops-ctl@{__version__}" for part in sbom.get("components", ())):
         raise SystemExit(f"{archive} does not hold gitops-ctl {__version__}; build it from this checkout")
     if architecture == "amd64":
-        # Syft cannot read the versions of these builds. On arm64, it finds them among the Go modules.
+        # Syft cannot tell which package a program came from, and finds no Go modules in this kustomize.
         sbom["components"] += [describe_program(package) for package in (KUSTOMIZE_PACKAGE, HELM_PACKAGE)]
     return sbom
 
