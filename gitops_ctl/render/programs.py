@@ -1,6 +1,7 @@
 """Locate and run `kustomize` and `helm`, and turn their failures into errors."""
 
 import re
+import signal
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
@@ -73,6 +74,8 @@ class Programs:
         text = output.stderr.decode(errors="replace")
         if _OUT_OF_MEMORY.search(text):
             return f"out of memory at the limit of {self.limits.memory_bytes // 2**20} MiB"
+        if output.returncode == -signal.SIGKILL:
+            return "killed, probably because the renders together reached the memory limit of the container"
         text = text.partition("\ngoroutine ")[0].partition("\nUse --debug flag")[0]
         text = f"\n{text}".partition("\nError: ")[2] or text
         text = text.replace(f"{root}/{REPOSITORY}/", "").replace(f"{root}/", "")

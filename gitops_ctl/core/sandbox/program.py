@@ -66,6 +66,9 @@ def _apply_limits(pid: int, limits: ProgramLimits) -> None:
     """The CPU limit also ends a program whose parent was killed."""
     if sys.platform != "linux":
         return
+    # If several programs together reach the container's limit, the kernel must choose one of them and not the manager.
+    with suppress(OSError):
+        Path(f"/proc/{pid}/oom_score_adj").write_text("1000")
     values = {
         resource.RLIMIT_DATA: limits.memory_bytes,
         # Go maps its heap over a reservation, and Linux allows one such mapping of any size past RLIMIT_DATA.
