@@ -135,7 +135,7 @@ class PodCluster:
         """The Pods, the product's objects, the newest events, and the end of each container's log."""
         script = r"""
             kubectl get pods,persistentvolumeclaims -A; gitops-ctl status
-            kubectl get events -A --sort-by=.lastTimestamp | tail -n 60
+            kubectl get events -A --sort-by=.metadata.creationTimestamp | tail -n 60
             kubectl get pods -A --no-headers | grep -v ^kube-system | while read -r namespace name _ _ restarts _; do
                 echo "--- $namespace/$name"; kubectl logs -n "$namespace" "$name" --all-containers --tail=60
                 [ "$restarts" = 0 ] || { echo "--- before its restart"; kubectl logs -n "$namespace" "$name" --previous --tail=30; }
