@@ -2,13 +2,20 @@
 
 import gc
 import io
+import os
+import signal
 import sys
 
 _INTERRUPTED = 130
+_TERMINATED = 143
 
 
 def main() -> None:
     """Run the command line of this process, and end with its exit code."""
+    if os.getpid() == 1:
+        # The first process of a container never gets a signal that has no handler. A worker that missed its SIGTERM
+        # while starting would begin writes, and be killed in the middle of one.
+        signal.signal(signal.SIGTERM, lambda *_: os._exit(_TERMINATED))
     if isinstance(sys.stdout, io.TextIOWrapper) and sys.stdout.encoding == "ascii":
         # A locale without a character set; documents, JSON and XML are UTF-8.
         sys.stdout.reconfigure(encoding="utf-8")

@@ -4,15 +4,16 @@ import asyncio
 import secrets
 import uuid
 from collections.abc import Callable
-from contextlib import AbstractContextManager, closing, nullcontext
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from pathlib import Path
 
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
+from gitops_ctl.core.clock import Clock
 from gitops_ctl.device.gnoi.client import GnoiClient
 from gitops_ctl.device.images.sources import ImageSources
 from gitops_ctl.device.images.spool import ImageSpool
 from gitops_ctl.device.images.url_policy import AddressRules
-from gitops_ctl.device.journal.store import ClaimJournal
+from gitops_ctl.device.journal.store import ClaimJournal, JournalLocked
 from gitops_ctl.device.lab_clients import LabGnoiClient, LabNetconfClient
 from gitops_ctl.device.netconf.client import NetconfClient
 from gitops_ctl.device.worker.device_context import (
@@ -29,10 +30,12 @@ from gitops_ctl.iosxe.worker.mask_key import MaskKeyFile
 from gitops_ctl.iosxe.worker.worker import ConfigWorker
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
+from gitops_ctl.kube.worker_pod import GRACE_PERIOD_S
 from gitops_ctl.rollout.worker.executor import UpgradeExecutor
 from gitops_ctl.telemetry.device_worker_metrics import DeviceMetrics
 
 _CONTROLLER = "gitops-ctl.dev/device-worker"
+_LOCK_POLL_S = 0.5
 
 
 async def build_worker_context(
@@ -78,6 +81,18 @@ def open_journal(settings: DeviceWorkerSettings) -> AbstractContextManager[Claim
     if settings.plane == "node":
         return nullcontext()
     return closing(ClaimJournal.open(settings.journal_dir, new_id=new_uuid(), allow_degraded=True))
+
+
+async def wait_for_journal(
+    settings: DeviceWorkerSettings, *, clock: Clock
+) -> AbstractContextManager[ClaimJournal | None]:
+    """Like `open_journal`, but let the previous worker finish first: a deleted Pod is replaced while it still runs."""
+    deadline_s = clock.boot_s() + 2 * GRACE_PERIOD_S
+    while clock.boot_s() < deadline_s:
+        with suppress(JournalLocked):
+            return open_journal(settings)
+        await clock.sleep(_LOCK_POLL_S)
+    return open_journal(settings)
 
 
 def build_plane_worker(
@@ -130,6 +145,7 @@ class NetworkPlane:
                 observe_write=metrics.observe_config_write,
             )
         )
+        worker.on_new_login = self.configs.retry_device
         metrics.count_configs = self.configs.count_phases
         metrics.controllers.instrument("iosxeconfig", self.configs.queue)
 

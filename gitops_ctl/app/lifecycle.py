@@ -8,6 +8,9 @@ import click
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
+from gitops_ctl.telemetry.logs import get_logger
+
+log = get_logger(__name__)
 
 T = TypeVar("T")
 
@@ -70,6 +73,8 @@ async def run_until_shutdown(
     shutdown_task = asyncio.create_task(shutdown.wait(), name="signal")
     await asyncio.wait({run_task, shutdown_task}, return_when=asyncio.FIRST_COMPLETED)
     runnable.stop()
+    if shutdown.is_set():
+        log.info("stopping")
     shutdown_task.cancel()
     try:
         await run_task

@@ -163,7 +163,8 @@ async def run_worker(settings: DeviceWorkerSettings) -> int:
         context = await run_unless_shutdown(
             shutdown, step=device_worker.build_worker_context(client, settings, counted=metrics.count)
         )
-        with device_worker.open_journal(settings) as journal:
+        opened = await run_unless_shutdown(shutdown, step=device_worker.wait_for_journal(settings, clock=client.clock))
+        with opened as journal:
             plane_worker = device_worker.build_plane_worker(context, settings, journal)
             worker = device_worker.add_config_controller(plane_worker, settings, metrics)
             async with Endpoints(_build_apps(settings, plane_worker, metrics)) as endpoints:

@@ -41,6 +41,10 @@ class JournalUnavailable(BlockedError):
     code = ErrorCode.JOURNAL_UNAVAILABLE
 
 
+class JournalLocked(JournalUnavailable):
+    """Another worker has the journal open."""
+
+
 class ClaimHistoryLost(BlockedError):
     """This journal does not know what was sent to a device earlier."""
 
@@ -378,7 +382,7 @@ def _lock_directory(disk: JournalDisk, directory: Path) -> int:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         disk.close(lock)
-        raise JournalUnavailable("it is locked by another worker", subject=str(directory)) from None
+        raise JournalLocked("it is locked by another worker", subject=str(directory)) from None
     return lock
 
 

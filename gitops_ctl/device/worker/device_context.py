@@ -143,6 +143,9 @@ class DeviceContext:
         self.credentials: DeviceCredentials | None = None
         self.on_reload: Callable[[], None] = lambda: None
         """Called when different credentials were loaded."""
+        self.on_new_login: Callable[[], None] = lambda: None
+        """Called when a changed Secret has replaced the NETCONF login."""
+        self.login_changes = 0
         self._get_cached = get_cached
         self._secrets = secrets
         self._template_digest = template_digest
@@ -207,7 +210,14 @@ class DeviceContext:
     def _set_credentials(
         self, credentials: DeviceCredentials, *, input_key: tuple[str, int, tuple[str, ...]] | None
     ) -> DeviceCredentials:
-        self.credentials, self._input_key = credentials, input_key
+        old, self.credentials, self._input_key = self.credentials, credentials, input_key
+        if (
+            old
+            and old.device_version == credentials.device_version
+            and credentials.endpoint not in (None, old.endpoint)
+        ):
+            self.login_changes += 1
+            self.on_new_login()
         self._outdated.set()
         self._outdated = asyncio.Event()
         self.on_reload()

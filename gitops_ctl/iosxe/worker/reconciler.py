@@ -64,13 +64,13 @@ class _Schedule:
     """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
 
     Attributes:
-        inputs: the UID, generation and request that the last reconcile saw.
+        inputs: the UID, generation, request and number of login changes that the last reconcile saw.
         awaits_grant: the last reconcile could not go on without another grant.
         lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
         unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
     """
 
-    inputs: tuple[str, int, str]
+    inputs: tuple[str, int, str, int]
     due_s: float = 0.0
     failures: int = 0
     awaits_grant: bool = False
@@ -106,7 +106,9 @@ class ConfigReconciler:
             self._schedules.pop(key, None)
             return None
         store = ConfigStore(self._deps, obj)
-        schedule, inputs = self._schedules.get(key), (store.uid, store.generation, store.request)
+        context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
+        inputs = (store.uid, store.generation, store.request, context.login_changes if context else 0)
+        schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
             schedule = self._schedules[key] = _Schedule(inputs)
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):

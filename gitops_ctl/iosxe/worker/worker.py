@@ -87,6 +87,13 @@ class ConfigWorker:
         """Start no new reconcile, and end once the running ones are over."""
         self.queue.close()
 
+    def retry_device(self, device: NamespacedName) -> None:
+        """Reconcile the device's objects that are not in sync. A rejected login is otherwise retried after minutes."""
+        cache = self._informer.cache
+        for key in cache.by_index(_DEVICE_INDEX, device.name):
+            if (config := cache.get(key)) is not None and (config.phase != "InSync" or not config.is_current):
+                self.queue.add(key)
+
     def _handle_change(self, change: CacheChange[ConfigSummary]) -> None:
         old, new = change.values
         if old is None and new is not None and new.is_current:

@@ -206,3 +206,16 @@ runpy.run_module("gitops_ctl", run_name="__main__")
 """
     done = subprocess.run([sys.executable, "-c", script, "version"], capture_output=True, text=True, check=False)
     assert (done.returncode, done.stdout, done.stderr) == (main.EXIT_INTERRUPTED, "", "")
+
+
+_AS_FIRST_PROCESS = """
+import os, runpy, signal, sys, types
+os.getpid = lambda: 1
+signal.signal(signal.SIGTERM, signal.SIG_IGN)  # as the kernel treats that process
+sys.modules["gitops_ctl.cli.main"] = types.SimpleNamespace(run=lambda: signal.raise_signal(signal.SIGTERM))
+runpy.run_module("gitops_ctl", run_name="__main__")
+"""
+
+
+def test_the_first_process_of_a_container_ends_at_a_sigterm_during_its_start():
+    assert subprocess.run([sys.executable, "-c", _AS_FIRST_PROCESS], check=False).returncode == 143

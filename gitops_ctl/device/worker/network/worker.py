@@ -5,7 +5,7 @@ reports, but claims nothing.
 """
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Final, Protocol
 
 from gitops_ctl.api.predicates import strip_managed_fields
@@ -43,6 +43,8 @@ class NetworkWorker:
         self, deps: NetworkWorkerDependencies, *, executor: UpgradeRunner | None, timing: InformerTiming | None = None
     ) -> None:
         """Without an executor, the worker runs no upgrades."""
+        self.on_new_login: Callable[[NamespacedName], None] = lambda _device: None
+        """Called when a changed Secret has replaced the NETCONF login of a device."""
         self._deps = deps
         self._executor = executor
         self._informers = {
@@ -172,6 +174,7 @@ class NetworkWorker:
         if key not in self._contexts:
             cache = self._informers[DEVICE].cache
             self._contexts[key] = self._deps.create_context(key, get_cached=lambda: cache.get(key))
+            self._contexts[key].on_new_login = lambda: self.on_new_login(key)
         return self._contexts[key]
 
     def _list_cached(self, resource: object) -> tuple[JsonObject, ...]:

@@ -1,5 +1,6 @@
 """The command line of the device worker: what it refuses, what it makes of it, and what it serves about itself."""
 
+import asyncio
 import subprocess
 import sys
 from pathlib import Path
@@ -8,18 +9,20 @@ from typing import Any
 import pytest
 from click.testing import CliRunner
 
-from gitops_ctl.app.device_worker import build_intervals, build_plane_worker, new_uuid, open_journal
+from gitops_ctl.app.device_worker import build_intervals, build_plane_worker, new_uuid, open_journal, wait_for_journal
 from gitops_ctl.app.device_worker_settings import DeviceWorkerSettings
 from gitops_ctl.cli.run.device_worker import _build_apps, _refresh_metrics, device
+from gitops_ctl.device.journal.store import JournalUnavailable
 from gitops_ctl.device.worker.device_context import DeviceWorkerDependencies
 from gitops_ctl.device.worker.identity import WorkerIdentity
 from gitops_ctl.device.worker.network.worker import NetworkWorker
 from gitops_ctl.device.worker.node.worker import NodeWorker
 from gitops_ctl.device.worker.secret_reader import SecretReader
+from gitops_ctl.kube.worker_pod import GRACE_PERIOD_S
 from gitops_ctl.telemetry.device_worker_metrics import DeviceMetrics
 from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.apiserver.direct import direct_client
-from tests.support.simulation.loop import LoopClock
+from tests.support.simulation.loop import LoopClock, run_virtually
 
 DIGEST = "sha256:" + "0a" * 32
 LEAST = ["--namespace=campus", f"--template-digest={DIGEST}"]
@@ -98,6 +101,23 @@ def test_each_worker_gets_its_space_and_the_network_worker_its_journal(
         assert journal is not None
         assert again is not None
         assert again.id == journal.id, "the journal outlives its worker"
+
+
+def test_a_worker_waits_for_the_journal_of_a_stopping_one_but_not_for_ever(tmp_path: Path):
+    async def scenario() -> None:
+        network, clock = settings(tmp_path), LoopClock()
+        with open_journal(network) as old:
+            with pytest.raises(JournalUnavailable):
+                await wait_for_journal(network, clock=clock)
+            waiting = asyncio.create_task(wait_for_journal(network, clock=clock))
+            await clock.sleep(GRACE_PERIOD_S)
+            assert not waiting.done()
+        with await waiting as new:
+            assert old is not None
+            assert new is not None
+            assert new.id == old.id
+
+    run_virtually(scenario())
 
 
 def test_read_only_has_no_executor(tmp_path: Path, served: DeviceWorkerDependencies):

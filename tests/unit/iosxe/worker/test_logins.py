@@ -4,6 +4,8 @@ import json
 
 import pytest
 
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
 from gitops_ctl.core.redact import REDACTED
 from gitops_ctl.documents.loader import load
 from gitops_ctl.iosxe.explain.raw_data import import_resolvable
@@ -15,7 +17,7 @@ from gitops_ctl.iosxe.validation.spec import check_spec
 from gitops_ctl.local.simulators.iosxe.switch import WRITABLE_RUNNING
 from gitops_ctl.nac.model import KEPT_SECRET, SECRET_PLACEHOLDER
 from tests.support.iosxe.nac_checkout import build_config
-from tests.support.iosxe.worker import build_vlans, find_condition, run_with_worker
+from tests.support.iosxe.worker import SECRETS, build_vlans, find_condition, run_with_worker
 
 REFS = [{"pointer": "/aaa/usernames/0/secret", "name": "passwords", "key": "admin"}]
 ROLLBACK_COMMAND = "netconf-yang feature candidate-datastore"
@@ -210,3 +212,21 @@ def test_the_missing_opt_in_comes_before_the_consent_and_both_name_the_switch_co
         assert (ROLLBACK_COMMAND in find_condition(status).message, "blockers" in status["plan"]) == (True, False)
 
     run_with_worker(tmp_path, scenario, capabilities=WRITABLE_RUNNING)
+
+
+def test_a_rejected_login_is_tried_again_as_soon_as_its_secret_has_changed(tmp_path):
+    async def scenario(rig):
+        open_session = rig.session
+
+        def log_in(endpoint):
+            if endpoint.login.password != "second":
+                raise BlockedError("rejected", code=ErrorCode.DEVICE_CREDENTIAL_REFUSED)
+            return open_session(endpoint)
+
+        rig.session = log_in
+        await rig.declare(build_vlans(10))
+        await rig.wait_for_reason("DeviceCredentialRefused")
+        await rig.admin.patch_merge(f"{SECRETS}/login", {"stringData": {"password": "second"}})
+        await rig.wait_for_reason("InSync", within_s=60)
+
+    run_with_worker(tmp_path, scenario)
