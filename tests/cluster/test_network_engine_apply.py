@@ -157,8 +157,9 @@ async def test_a_change_that_does_not_read_back_fails(engine: EngineHarness) -> 
     assert "lastAppliedHash" not in status
 
 
-async def test_nothing_is_sent_while_another_process_holds_the_lease(engine: EngineHarness) -> None:
-    assert await engine.deps.leaser.acquire(SectionLease("global", "teams", "elsewhere"))
+async def test_nothing_is_sent_until_the_leases_of_another_process_expire_together(engine: EngineHarness) -> None:
+    for section in ("teams", "members"):  # a member waits for its team
+        assert await engine.deps.leaser.acquire(SectionLease("global", section, "elsewhere"))
     await engine.put_config(mode="apply")
     assert (summarize(await engine.reconcile()), list_writes(engine)) == (("LeaseBlocked", "LeaseHeldElsewhere"), [])
     engine.clock.now_s += engine.deps.leaser.duration_s

@@ -166,9 +166,15 @@ class SectionApplier:
                     self._leases[section] = lease
                 else:
                     self._progress.unleased[section] = "another process holds the Lease"
+                    await self._observe_other_leases(sections)
             except Forbidden:
                 self._progress.unleased[section] = "the manager has not bound the mutation role yet"
         return not sections.isdisjoint(self._leases)
+
+    async def _observe_other_leases(self, tried: set[str]) -> None:
+        """A killed worker leaves several Leases. They must expire together, not one after the other."""
+        for section in sorted(self._progress.policy.writable - tried - self._leases.keys()):
+            await self._deps.leaser.observe(SectionLease(self._scope, section, self._holder))
 
     async def _run_round(self, ready: Sequence[Difference]) -> bool:
         """Send the operations in batches. Return False if no further round may start."""

@@ -69,14 +69,20 @@ class SectionLeaser:
 
     async def acquire(self, lease: SectionLease) -> bool:
         """Take the Lease if it is free, expired or already ours. Return False if another holder has it."""
+        stored = await self.observe(lease)
+        if stored is not None:
+            seen, now_s = self._seen[self._build_path(lease)], self._clock.boot_s()
+            if plan_lease_step(identity=lease.holder, observed=seen, now_s=now_s) is LeaseStep.WAIT:
+                return False
+        return await self._write(lease, stored)
+
+    async def observe(self, lease: SectionLease) -> JsonObject | None:
+        """Return the stored Lease, and count the time for which it stays unchanged."""
         path = self._build_path(lease)
         stored = await self._client.find(path)
         if stored is not None:
-            now_s = self._clock.boot_s()
-            self._seen[path] = observe_lease(self._seen.get(path), lease=stored, now_s=now_s)
-            if plan_lease_step(identity=lease.holder, observed=self._seen[path], now_s=now_s) is LeaseStep.WAIT:
-                return False
-        return await self._write(lease, stored)
+            self._seen[path] = observe_lease(self._seen.get(path), lease=stored, now_s=self._clock.boot_s())
+        return stored
 
     async def require(self, lease: SectionLease) -> None:
         """Confirm with the API server that the Lease is ours for the next request, and renew it if that is due.
