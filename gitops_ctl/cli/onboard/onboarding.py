@@ -185,7 +185,8 @@ class Onboarding:
         if adopted := sorted(repository.adopted & files.keys()):
             yield f"include your uncommitted {format_list(adopted)}"
         if self._needs_push():
-            yield f"push that branch to {self._tenant.url}"
+            remote = "" if self._repository.has_remote() else ", which becomes the remote origin"
+            yield f"push that branch to {self._tenant.url}{remote}"
         yield from self._system.describe_start()
         if self._needs_installing():
             yield f"install gitops-ctl into {where}, from {self._request.image}"

@@ -91,6 +91,10 @@ class DraftRepository:
         settings = read_local_git_section("remote", directory=self.checkout) if self.head else {}
         return {url: name.removesuffix(".url") for name, url in settings.items() if name.endswith(".url")}
 
+    def has_remote(self) -> bool:
+        """Return True if the checkout has a remote, even before its first commit."""
+        return (self.checkout / ".git").exists() and bool(run_git("remote", directory=self.checkout))
+
     def list_secret_users(self, directory: str) -> list[JsonObject]:
         """Return the draft's IOSXEConfigs in a directory that refer to Secrets."""
         contents = ((file.name, file.read_bytes()) for file in (self.draft / directory).glob("*.yaml"))

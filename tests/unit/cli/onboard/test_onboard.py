@@ -11,6 +11,8 @@ import yaml
 from gitops_ctl.cli.main import run
 from gitops_ctl.cli.nac.device_access import PASSWORD_VARIABLE
 from gitops_ctl.cli.onboard.onboarding import Onboarding
+from gitops_ctl.cli.onboard.publishing import push_branch
+from gitops_ctl.cli.onboard.repository import DraftRepository, RepositoryContents
 from gitops_ctl.cli.onboard.system import TargetSystem
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.git.git_cli import run_git
@@ -207,3 +209,17 @@ def test_the_password_can_come_from_stdin_as_windows_writes_it(checkout, switche
     monkeypatch.delenv(PASSWORD_VARIABLE)
     monkeypatch.setattr("sys.stdin", io.TextIOWrapper(io.BytesIO(f"{PASSWORD}\r\n".encode("utf-8-sig"))))
     assert onboard(checkout, "--password-file", "-", switches.add("sw1"))["sw1"]["error"] is None
+
+
+@pytest.mark.parametrize("existing", ["", "forge"])
+def test_the_url_of_the_cluster_becomes_the_remote_of_a_checkout_without_one(existing, tmp_path, checkout):
+    remote = tmp_path / "remote.git"
+    git(checkout, "init", "--quiet", "--bare", str(remote))
+    assert checkout.run("init").code == 0
+    if existing:
+        git(checkout, "remote", "add", existing, "https://git.example.net/network.git")
+    contents = RepositoryContents(None, {}, (), ())
+    push_branch(DraftRepository(checkout.root, tmp_path, "main", "", contents, frozenset()), remote.as_uri())
+    assert run_git("rev-parse", "main", directory=remote) == git(checkout, "rev-parse", "HEAD")
+    assert git(checkout, "remote") == (existing or "origin")
+    assert git(checkout, "branch", "--format=%(upstream:short)") == ("" if existing else "origin/main")
