@@ -206,10 +206,10 @@ class Forwarder:
     Port 443 requires root. For any other port, pass `--service-probe-port` to the worker.
     """
 
-    def __init__(self, server: str, *, port: int = 0) -> None:
+    def __init__(self, server: str, *, port: int = 0, address: str = SERVICE_ADDRESS) -> None:
         """`server` is the API server's `host:port`. A `port` of 0 picks a free one."""
         self._host, _, self._to = server.rpartition(":")
-        self.port = port
+        self._address, self.port = address, port
         self._server: asyncio.Server | None = None
         self._open: set[asyncio.StreamWriter] = set()
 
@@ -219,7 +219,7 @@ class Forwarder:
         Raises:
             OSError: the port is in use or not permitted.
         """
-        self._server = await asyncio.start_server(self._accept, SERVICE_ADDRESS, self.port)
+        self._server = await asyncio.start_server(self._accept, self._address, self.port)
         self.port = self._server.sockets[0].getsockname()[1]
 
     async def stop(self) -> None:

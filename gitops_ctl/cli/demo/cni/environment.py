@@ -76,7 +76,7 @@ async def start_cni(env: DemoEnvironment, *, separate: bool, helm_account: str =
     management = await env.start_cluster("management", plain if separate else nodes, manager=True, forge=True)
     target = await env.start_cluster("target", nodes) if separate else management
     env.stack.push_async_callback(machines.stop)
-    await machines.start(_build_machines(), kubeconfig=target.kubeconfig)
+    await machines.start(build_machines(), kubeconfig=target.kubeconfig)
     await deploy_cilium(target.client, CiliumValues())
     repository = await create_forge_repository(env, management, TEAM)
     write_cluster(repository, machines.addresses)
@@ -91,7 +91,8 @@ async def start_cni(env: DemoEnvironment, *, separate: bool, helm_account: str =
     return CniDriver(env, management, repository, target)
 
 
-def _build_machines() -> list[MachineSpec]:
+def build_machines() -> list[MachineSpec]:
+    """Return the example's machines, each with a configuration that enables kube-proxy."""
     return [
         MachineSpec(
             machine.name, machine.role, render_machine_config(machine.role, secret=_FAKE_TOKEN, image=_PROXY_IMAGE)
