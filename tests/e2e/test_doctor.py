@@ -47,8 +47,15 @@ async def wait_for_subjects(demo, check, expected):
 
 async def test_a_working_system_passes_every_check(demo, capsys):
     await wait_for_subjects(demo, "syncs", {})
-    code, output = await run_doctor(demo.cluster.kubeconfig, capsys, "-o", "json")
-    assert (code, [check for check in json.loads(output)["checks"] if check["outcome"] != "OK"]) == (0, [])
+    capsys.readouterr()
+    code = await asyncio.to_thread(run, ["doctor", "--directory", str(demo.cluster.directory.path), "-o", "json"])
+    checks = {check["name"]: check for check in json.loads(capsys.readouterr().out)["checks"]}
+    assert {"processes", "certificates", "store", "secrets"} < checks.keys()
+    # These two depend on the machine, and on how long the system has run.
+    assert (code, [checks[name] for name in checks.keys() - {"disk", "encryption"} if checks[name]["findings"]]) == (
+        0,
+        [],
+    )
 
 
 async def test_a_check_without_permission_does_not_pass(demo, capsys):

@@ -1,5 +1,6 @@
 """Run the checks of `gitops-ctl doctor`, and print what they find."""
 
+import os
 import shutil
 from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from dataclasses import asdict
@@ -9,14 +10,18 @@ from typing import Final
 import click
 
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
-from gitops_ctl.cli.connection import ClusterTarget, cluster_options, connect, run_async
+from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_namespace
 from gitops_ctl.cli.doctor import devices, product, sources
 from gitops_ctl.cli.doctor.model import CheckOutcome, Finding, Installation
+from gitops_ctl.cli.installation import choose_system, installation_options, load_installation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import Forbidden, GitopsError, Unavailable
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.local import health
+from gitops_ctl.local.state import SystemDirectory, find_system
 
 Findings = Mapping[str, Sequence[Finding]]
 """By the name of the check."""
@@ -36,23 +41,26 @@ _SHOWN_PER_FIX: Final = 5
 
 
 @click.command()
-@cluster_options
+@click.option("-n", "--namespace", default="", help="Check the sources and devices of this namespace only.")
+@installation_options
 @output_option
-def doctor(*, kubeconfig: Path | None, context: str | None, namespace: str, output: OutputFormat) -> int:
+def doctor(
+    *, system: Path | None, kubeconfig: Path | None, context: str | None, namespace: str, output: OutputFormat
+) -> int:
     """Check an installation, on a server or in a cluster, and name the fix of each problem.
 
     It changes nothing and contacts no device. Some checks need an administrator's permissions.
 
     Exit code: 0 if every check ran and found at most warnings, 1 otherwise.
     """
-    findings = run_async(_run_checks(ClusterTarget(kubeconfig, context, namespace)))
+    findings = run_async(_run_checks(system, ClusterTarget(kubeconfig, context, validate_namespace(namespace))))
     _write_findings(findings, form=output)
     return (
         0 if all(_get_outcome(found) in (CheckOutcome.OK, CheckOutcome.WARNING) for found in findings.values()) else 1
     )
 
 
-async def _run_checks(target: ClusterTarget) -> Findings:
+async def _run_checks(path: Path | None, target: ClusterTarget) -> Findings:
     findings: dict[str, Sequence[Finding]] = {
         "programs": [
             Finding(name, "it is not on the PATH, so you cannot sign commits here", fix, CheckOutcome.WARNING)
@@ -60,31 +68,60 @@ async def _run_checks(target: ClusterTarget) -> Findings:
             if shutil.which(name) is None
         ]
     }
+    system, cluster = choose_system(path, target), dict[str, Sequence[Finding]]()
     try:
-        async with connect(target) as client:
-            findings |= await check_cluster(client, namespace=target.namespace)
+        config = await load_installation(path, target.kubeconfig, target.context)
+        system = system or _find_system_at(config.host)
+        async with connect(config) as client:
+            cluster |= await check_cluster(client, namespace=target.namespace, is_local=system is not None)
     except GitopsError as error:
-        findings["kubernetes"] = [Finding.from_error(error)]
+        cluster["kubernetes"] = [Finding.from_error(error)]
+    return {**findings, **(await _check_system(system) if system else {}), **cluster}
+
+
+def _find_system_at(url: str) -> SystemDirectory | None:
+    system = find_system()
+    state = system.state() if os.access(system.path, os.R_OK) else None
+    return system if state and state.url == url else None
+
+
+async def _check_system(system: SystemDirectory) -> Findings:
+    """A check that could not run is left out; another one then says why."""
+    is_readable = os.access(system.path, os.R_OK)
+    is_made = {"service": system.is_server, "store": is_readable and system.state() is not None}
+    findings: dict[str, list[Finding]] = {name: [] for name in health.CHECKS if is_readable and is_made.get(name, True)}
+    for problem in await health.find_problems(system, clock=SystemClock()):
+        outcome = CheckOutcome.PROBLEM if problem.is_error else CheckOutcome.WARNING
+        findings.setdefault(problem.check, []).append(Finding("", problem.message, problem.fix, outcome))
     return findings
 
 
-async def check_cluster(client: KubeClient, *, namespace: str) -> Findings:
-    """Run every check. One that the user may not run stays unchecked.
+async def check_cluster(client: KubeClient, *, namespace: str, is_local: bool = True) -> Findings:
+    """Run every check. One that the user may not run stays unchecked. `is_local`: the server's own checks run too.
 
     Raises:
         GitopsError: the API server is unreachable, or rejects the credentials.
     """
-    deployment = await _find_manager(client)
+    findings: dict[str, list[Finding]] = {name: [] for name in CLUSTER_CHECKS}
+    try:
+        deployment = await _find_manager(client)
+    except Forbidden as error:
+        deployment = None
+        for name in ("manager", "workers"):
+            findings[name].append(_describe_forbidden(error))
+    else:
+        if deployment is None and not is_local:
+            message = "it has no Deployment here; if it runs on a server, that machine was not checked"
+            fix = "run `sudo gitops-ctl doctor` on the server, or pass the --directory of `up`"
+            findings["manager"].append(Finding("", message, fix, CheckOutcome.WARNING))
     system_namespace = get_str(deployment or {}, "metadata", "namespace") or SYSTEM_NAMESPACE
     installation = Installation(client, namespace, system_namespace, deployment)
-    findings: dict[str, list[Finding]] = {name: [] for name in CLUSTER_CHECKS}
     for name, check in CLUSTER_CHECKS.items():
         try:
             async for finding in check(installation):
                 findings[name].append(finding)
         except Forbidden as error:
-            fix = "run this as an administrator"
-            findings[name].append(Finding("", f"you may not {error.subject}", fix, CheckOutcome.UNCHECKED))
+            findings[name].append(_describe_forbidden(error))
         except Unavailable:
             raise
         except GitopsError as error:
@@ -92,14 +129,15 @@ async def check_cluster(client: KubeClient, *, namespace: str) -> Findings:
     return findings
 
 
+def _describe_forbidden(error: Forbidden) -> Finding:
+    return Finding("", f"you may not {error.subject}", "run this as an administrator", CheckOutcome.UNCHECKED)
+
+
 async def _find_manager(client: KubeClient) -> JsonObject | None:
     """Helm can install it into any namespace."""
-    try:
-        found = await client.collect(
-            resources.DEPLOYMENT.path(), keep=lambda obj: obj, field_selector="metadata.name=gitops-ctl-manager"
-        )
-    except Forbidden:
-        return None
+    found = await client.collect(
+        resources.DEPLOYMENT.path(), keep=lambda obj: obj, field_selector="metadata.name=gitops-ctl-manager"
+    )
     return next(iter(found.items), None)
 
 

@@ -1,6 +1,6 @@
 """Checks that each device and controller has a worker, and that the worker has what it needs. No device is contacted."""
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Mapping
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
@@ -91,22 +91,32 @@ async def check_secrets(installation: Installation) -> AsyncIterator[Finding]:
         return known[key]
 
     for device in await installation.list_objects(resources.DEVICE):
-        spec = get_object(device, "spec")
-        secrets = {name: await read(device, name) for name in list_secret_names(spec)}
-        data = {name: secret.data for name, secret in secrets.items() if secret}
-        if missing := sorted(secrets.keys() - data.keys()):
-            fix = "run `gitops-ctl onboard` for it again, restore a backup, or see docs/howto/device-access.md"
-            yield Finding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
-        elif (login := get_str(spec, "credentialSecretRef", "name")) in data:
-            try:
-                name = get_str(device, "metadata", "name")
-                parse_device_endpoint(spec, data[login], data.get(get_jump_secret(spec), {}), name=name)
-            except TerminalError as error:
-                yield Finding.from_error(error, format_subject(device))
+        secrets = {name: await read(device, name) for name in list_secret_names(get_object(device, "spec"))}
+        if finding := _check_login(device, secrets):
+            yield finding
+    for controller in await installation.list_objects(resources.NETWORK_CONTROLLER):
+        if await read(controller, name := get_str(controller, "spec", "credentialSecretRef", "name")) is None:
+            fix = "create it as in docs/howto/network-controllers.md"
+            yield Finding(format_subject(controller), f"Secret {name} does not exist", fix)
     for config in await installation.list_objects(resources.IOSXE_CONFIG):
         for ref in map(ConfigSecretRef.model_validate, get_objects(config, "spec", "secretRefs")):
             if not isinstance(blocker := extract_value(await read(config, ref.name), ref), str):
                 yield Finding(format_subject(config), blocker.message, f"run `gitops-ctl secret {ref.key}`")
+
+
+def _check_login(device: JsonObject, secrets: Mapping[str, ObservedSecret | None]) -> Finding | None:
+    spec = get_object(device, "spec")
+    data = {name: secret.data for name, secret in secrets.items() if secret}
+    if missing := sorted(secrets.keys() - data.keys()):
+        fix = "run `gitops-ctl onboard` for it again, restore a backup, or see docs/howto/device-access.md"
+        return Finding(format_subject(device), f"Secret {', '.join(missing)} does not exist", fix)
+    if (login := get_str(spec, "credentialSecretRef", "name")) in data:
+        try:
+            name = get_str(device, "metadata", "name")
+            parse_device_endpoint(spec, data[login], data.get(get_jump_secret(spec), {}), name=name)
+        except TerminalError as error:
+            return Finding.from_error(error, format_subject(device))
+    return None
 
 
 def _get_namespace(obj: JsonObject) -> str:

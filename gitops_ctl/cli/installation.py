@@ -1,0 +1,63 @@
+"""The installation that an administrator's command means: a named cluster, else the system on this machine."""
+
+import os
+from collections.abc import Callable
+from pathlib import Path
+from typing import TypeVar
+
+import click
+
+from gitops_ctl.cli.connection import ClusterTarget, is_cluster_named, kubeconfig_options, load_cluster_config
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.kube.config import ClusterConfig
+from gitops_ctl.local.cluster.control_plane import build_client_context
+from gitops_ctl.local.state import SystemDirectory, find_system
+
+_FunctionT = TypeVar("_FunctionT", bound=Callable[..., object])
+
+
+def installation_options(function: _FunctionT) -> _FunctionT:
+    """Add `--directory`, `--kubeconfig` and `--context`."""
+    option = click.option(
+        "--directory",
+        "system",
+        type=click.Path(file_okay=False, readable=False, path_type=Path),
+        help="State directory of `up`. Default: the server or local system, unless a cluster is named.",
+    )
+    return option(kubeconfig_options(function))
+
+
+def choose_system(system: Path | None, target: ClusterTarget) -> SystemDirectory | None:
+    """Return the system on this machine, or None if a cluster is meant.
+
+    Raises:
+        Refused: USAGE, the options contradict each other.
+    """
+    if system is None:
+        found = find_system()
+        return found if not is_cluster_named(target) and (found.is_server or found.is_ours()) else None
+    if target.kubeconfig or target.context:
+        hint = "omit --kubeconfig and --context"
+        raise Refused("--directory names an installation too", code=ErrorCode.USAGE, hint=hint)
+    return SystemDirectory(system.absolute())
+
+
+async def load_installation(system: Path | None, kubeconfig: Path | None, context: str | None) -> ClusterConfig:
+    """Return the connection to what `installation_options` name.
+
+    Raises:
+        Refused: USAGE, the options contradict each other, or the system is stopped or another user's.
+    """
+    target = ClusterTarget(kubeconfig, context, "")
+    if (directory := choose_system(system, target)) is None:
+        return await load_cluster_config(target)
+    if directory.is_server and not os.access(directory.path, os.R_OK):
+        raise Refused("only root can read the server's directory", code=ErrorCode.USAGE, hint="run it with sudo")
+    if (state := directory.state()) is None:
+        hint = "start it, or name a cluster with --kubeconfig"
+        raise Refused("no system is running here", code=ErrorCode.USAGE, subject=str(directory.path), hint=hint)
+    if state.kind == "processes" or directory.is_server:
+        # Root does not load the service's kubeconfig, which could name a program to run.
+        return ClusterConfig(state.url, tls=build_client_context(directory, directory.admin_kubeconfig))
+    return await load_cluster_config(ClusterTarget(Path(state.kubeconfig), None, ""))
