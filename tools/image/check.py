@@ -3,8 +3,8 @@
 import ast
 import asyncio
 import base64
+import io
 import json
-import os
 import subprocess
 import sys
 import tempfile
@@ -53,8 +53,11 @@ def check_files_of_source(package: Path) -> None:
 
 
 def check_progress_bar() -> None:
-    _, terminal = os.openpty()
-    with open(terminal, "w") as stream, open_progress(stream) as progress:
+    class Terminal(io.StringIO):
+        def isatty(self) -> bool:
+            return True
+
+    with open_progress(Terminal()) as progress:
         progress.update("step", done=1, total=2)
 
 
