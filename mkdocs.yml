@@ -49,6 +49,7 @@ nav:
           - howto/migrate.md
           - howto/rights.md
           - howto/operate.md
+          - howto/backup.md
           - howto/web-view.md
           - howto/monitoring.md
           - howto/notifications.md

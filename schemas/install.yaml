@@ -693,6 +693,25 @@ spec:
                 - commit
                 - reason
                 type: object
+              restored:
+                description: The last restore from a backup.
+                properties:
+                  backupTime:
+                    description: Time at which the backup was made.
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                  tip:
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                    description: The tip at the first poll afterwards. The former installation may have acted on every commit
+                      up to it.
+                required:
+                - backupTime
+                type: object
               conditions:
                 description: Current conditions of the object.
                 items:
@@ -11753,6 +11772,13 @@ spec:
                     - result
                     - at
                     type: object
+                  restore:
+                    enum:
+                    - Held
+                    - Released
+                    type: string
+                    description: '`Held` after a restore from a backup, until the device needs no change or a signed consent
+                      names the plan.'
                 required:
                 - generation
                 - state

@@ -33,6 +33,7 @@ _ORDER = (
     "Role",
     "RoleBinding",
     "ConfigMap",
+    "Secret",
     "ValidatingAdmissionPolicy",
     "ValidatingAdmissionPolicyBinding",
     "Service",

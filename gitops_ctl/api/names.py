@@ -52,6 +52,15 @@ LABEL_OWNER: Final = f"{GROUP}/owner"
 ANNOTATION_OWNER_ID: Final = f"{GROUP}/owner-id"
 """The owner ID and the identity of the annotated object."""
 
+ANNOTATION_FIRST_UID: Final = f"{GROUP}/first-uid"
+"""Set by a restore on an object whose UID is part of stored values: the UID that it had before any restore."""
+
+ANNOTATION_RESTORED_AT: Final = f"{GROUP}/restored-at"
+"""On a restored NetworkControllerConfig, until its Sync first applies it: the time of the backup."""
+
+WORKER_KEY_SECRET: Final = "gitops-ctl-worker-key"  # noqa: S105  a name
+"""The Secret of a device namespace in which the network worker keeps a copy of its key, for backups."""
+
 ANNOTATION_INTRODUCED_BY: Final = f"{GROUP}/introduced-by"
 """Comma-separated `<verb>=<person>` pairs that record who introduced each authorizing field."""
 
@@ -135,6 +144,11 @@ FIELD_MANAGER_CNI_WORKER: Final = "gitops-ctl-cni-worker"
 """Field manager of the cluster worker."""
 
 SYSTEM_NAMESPACE: Final = "gitops-ctl-system"
+RESTORE_HOLDER: Final = "gitops-ctl-restore/"
+"""Starts the holder of the manager's Lease during a restore. The digest of the file follows."""
+MOVED_HOLDER: Final = "gitops-ctl-moved"
+"""The holder of the manager's Lease after `backup --move`."""
+
 MANAGER_LEASE: Final = "gitops-ctl-manager"
 """Name of the manager's leader election Lease, by default in `SYSTEM_NAMESPACE`."""
 

@@ -26,7 +26,7 @@ from gitops_ctl.device.worker.network.worker import NetworkWorker
 from gitops_ctl.device.worker.node.worker import NodeWorker
 from gitops_ctl.device.worker.secret_reader import SecretReader
 from gitops_ctl.iosxe.worker.dependencies import ConfigWorkerDependencies
-from gitops_ctl.iosxe.worker.mask_key import MaskKeyFile
+from gitops_ctl.iosxe.worker.mask_key import MaskKeyCopy, MaskKeyFile
 from gitops_ctl.iosxe.worker.worker import ConfigWorker
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import EventRecorder
@@ -134,14 +134,15 @@ class NetworkPlane:
     """Runs upgrades and device configuration, which share devices, credentials and the mutation Lease."""
 
     def __init__(self, worker: NetworkWorker, metrics: DeviceMetrics, *, netconf: NetconfClient, volume: Path) -> None:
-        deps = worker.deps
+        deps, key = worker.deps, MaskKeyFile(volume)
         self.worker = worker
         self.configs = ConfigWorker(
             ConfigWorkerDependencies(
                 devices=worker,
                 netconf=netconf,
                 events=EventRecorder(deps.client, instance=deps.identity.pod_name, controller=_CONTROLLER),
-                load_mask_key=MaskKeyFile(volume).load,
+                load_mask_key=key.load,
+                copy_mask_key=MaskKeyCopy(key, deps.client, deps.namespace).update,
                 observe_write=metrics.observe_config_write,
             )
         )

@@ -10,6 +10,7 @@ from contextlib import AsyncExitStack
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
+from typing import Any
 
 from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.app.controllers import Controllers, build_controllers, run_controllers
@@ -26,8 +27,9 @@ from gitops_ctl.core.system.process import watch_shutdown_signals
 from gitops_ctl.git.remote.transport import ChildTransport
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.config import load_cluster
+from gitops_ctl.kube.first_uid import fetch_cluster_id
 from gitops_ctl.kube.runtime.events import EventRecorder
-from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeaseTiming
+from gitops_ctl.kube.runtime.leader_election import LeaderElector, LeadershipLost, LeaseTiming
 from gitops_ctl.kube.runtime.loop_lag import watch_lag
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.network.options import NetworkOptions
@@ -35,6 +37,7 @@ from gitops_ctl.rollout.intervals import RolloutIntervals
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.sharding.coordinator import ShardCoordinator
 from gitops_ctl.source.webhook import build_webhook_app
+from gitops_ctl.sync.dependencies import SyncDependencies
 from gitops_ctl.telemetry.endpoints import Endpoints, add_availability_guard, build_health_app, build_metrics_app
 from gitops_ctl.telemetry.metrics import Metrics
 
@@ -98,7 +101,7 @@ async def run_manager(settings: ManagerSettings) -> int:
             )
             async with monitoring, AsyncExitStack() as stack:
                 await run_unless_shutdown(shutdown, step=stack.enter_async_context(controllers.syncs))
-                work = _build_work(controllers, leader, metrics)
+                work = partial(_lead, _build_work(controllers, leader, metrics), controllers.syncs.deps)
                 async with _build_endpoints(
                     settings, leader=leader, controllers=controllers, client=client, metrics=metrics
                 ):
@@ -107,6 +110,13 @@ async def run_manager(settings: ManagerSettings) -> int:
             lag.cancel()
             await asyncio.gather(lag, return_exceptions=True)
             await transport.close()
+
+
+async def _lead(work: LeaderWork, deps: SyncDependencies, *, until: list["asyncio.Task[Any]"]) -> None:
+    """A restore changes the cluster's ID while it holds the Lease, so a standby may have read the old one."""
+    if await fetch_cluster_id(deps.client) != deps.cluster_uid:
+        raise LeadershipLost("a backup was restored while this process waited; it ends, to be started again")
+    await work(until=until)
 
 
 def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadership:

@@ -6,6 +6,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.errors import Forbidden
 from gitops_ctl.core.json_value import EMPTY, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.first_uid import fetch_cluster_id
 from gitops_ctl.kube.resources import INVENTORY
 from gitops_ctl.sync.inventory.store import shard_name
 
@@ -17,7 +18,7 @@ async def fetch_cluster_uid(client: KubeClient, *, syncs: Sequence[Sync]) -> str
         Forbidden: `kube-system` cannot be read, and none of the Syncs has an Inventory.
     """
     try:
-        return get_str(await client.get("/api/v1/namespaces/kube-system"), "metadata", "uid")
+        return await fetch_cluster_id(client)
     except Forbidden:
         for sync in syncs:
             first = shard_name(sync.metadata.name, number=0)

@@ -89,7 +89,9 @@ def _find_problem(config: IOSXEConfig, annotation: str, digest: str) -> str:
     blockers = (f"{item.reason}: {item.message}" for item in (plan and plan.blockers) or ())
     if problem := _check_policy(config.spec.drift_policy) or next(blockers, ""):
         return problem
-    if annotation not in CONSENT_ANNOTATION_BY_TYPE.values():
+    if annotation not in CONSENT_ANNOTATION_BY_TYPE.values() and grant and grant.restore == "Held":
+        subject, current = "plan", plan.digest if plan else ""
+    elif annotation not in CONSENT_ANNOTATION_BY_TYPE.values():
         subject, current = "halt", grant.halt.digest if grant and grant.halt else ""
     else:
         is_needed = plan and any(CONSENT_ANNOTATION_BY_TYPE[item] == annotation for item in plan.consents_needed)

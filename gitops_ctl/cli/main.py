@@ -25,6 +25,7 @@ EXIT_INTERRUPTED = 130
 # Import path and summary of each command. The summaries are here so that `--help` imports no command.
 COMMANDS: Mapping[str, tuple[str, str]] = {
     "approve": ("gitops_ctl.cli.commands.approve:approve", "Write an approval into a checkout, for you to sign."),
+    "backup": ("gitops_ctl.cli.backup.save:backup", "Save everything that is not in Git to one encrypted file."),
     "bootstrap": (
         "gitops_ctl.cli.commands.bootstrap:bootstrap",
         "Tell the controller which repository to follow and trust.",
@@ -81,6 +82,7 @@ COMMANDS: Mapping[str, tuple[str, str]] = {
     "recover": ("gitops_ctl.cli.recover.command:recover", "Revert or ratify rejected commits, without a force push."),
     "render": ("gitops_ctl.cli.render.command:render", "Print the objects that Kustomize or Helm build for a Sync."),
     "report": ("gitops_ctl.cli.commands.report:report", "Write the current state as a self-contained HTML page."),
+    "restore": ("gitops_ctl.cli.backup.restore:restore", "Restore a backup into a new installation."),
     "resume": ("gitops_ctl.cli.commands.control:resume", "Resume a suspended GitSource or Sync."),
     "rights": ("gitops_ctl.cli.commands.rights:rights", "Print the minimal RBAC objects for a Sync's ServiceAccount."),
     "rollout": (
@@ -117,7 +119,7 @@ SECTIONS: Mapping[str, tuple[str, ...]] = {
     "Decide who may change what": ("trust", "verify", "recover"),
     "Upgrade switch software": ("plan", "approve", "rollout"),
     "Sync Kubernetes objects from Git": ("init", "bootstrap", "diff", "render", "rights", "migrate", "cni"),
-    "Operate": ("reconcile", "suspend", "resume", "propose", "notify-test", "manager", "worker"),
+    "Operate": ("backup", "restore", "reconcile", "suspend", "resume", "propose", "notify-test", "manager", "worker"),
     "Set up your tools": ("schema", "completion", "version"),
 }
 

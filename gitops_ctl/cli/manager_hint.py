@@ -6,7 +6,7 @@ from datetime import datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import MANAGER_LEASE, SYSTEM_NAMESPACE
+from gitops_ctl.api.names import MANAGER_LEASE, MOVED_HOLDER, RESTORE_HOLDER, SYSTEM_NAMESPACE
 from gitops_ctl.cli.checkout_cluster import read_checkout_cluster
 from gitops_ctl.cli.connection import ClusterTarget
 from gitops_ctl.core.errors import GitopsError
@@ -42,8 +42,12 @@ def build_manager_hint(lease: JsonObject | None, summaries: Sequence[JsonObject]
 
 def describe_manager_absence(lease: JsonObject, *, now: datetime) -> str:
     """Say that no manager holds the Lease, or return an empty string."""
-    if not get_str(lease, "spec", "holderIdentity"):
+    if not (holder := get_str(lease, "spec", "holderIdentity")):
         return "no manager is running"
+    if holder == MOVED_HOLDER:
+        return "`gitops-ctl backup --move` has stopped the manager for good"
+    if holder.startswith(RESTORE_HOLDER):
+        return "the manager is stopped until `gitops-ctl restore` has run to its end"
     try:
         renewed = from_rfc3339(get_str(lease, "spec", "renewTime"))
     except ValueError:

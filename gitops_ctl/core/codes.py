@@ -147,6 +147,7 @@ class ErrorCode(enum.Enum):
     SOURCE_NOT_FOLLOWED = ErrorSpec(2201, "source-not-followed", "SourceNotFollowed", "make the accepted commit fetchable for every replica of the manager")
 
     # 219x: the Cilium Helm Job
+    RESTORE_UNREVIEWED = ErrorSpec(2180, "restore-unreviewed", "RestoreUnreviewed", "commit mode: report, review the differences, then commit mode: apply")
     HELM_VALUES_REFUSED = ErrorSpec(2190, "helm-values-refused", "HelmValuesRefused", "remove or correct the value that the message names")
 
     # 30xx: Git transport
@@ -259,6 +260,9 @@ class ErrorCode(enum.Enum):
     MEMORY_SHORT = ErrorSpec(9005, "memory-short", "MemoryShort", "free memory")
     LOCAL_SYSTEM = ErrorSpec(9006, "local-system", "LocalSystem", "see the log file that the message names")
     LOCAL_BUSY = ErrorSpec(9007, "local-busy", "LocalBusy", "wait for the other process")
+    BACKUP_UNREADABLE = ErrorSpec(9020, "backup-unreadable", "Usage", "use another copy of the file, or another key")
+    BACKUP_INCOMPLETE = ErrorSpec(9021, "backup-incomplete", "Usage", "remove the cause, and make another backup")
+    RESTORE_REFUSED = ErrorSpec(9022, "restore-refused", "Usage", "restore into a new installation")
     DEVICE_LIST_INVALID = ErrorSpec(9010, "device-list-invalid", "Usage", "correct the list of devices at this place")
     # fmt: on
 

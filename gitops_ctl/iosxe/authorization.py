@@ -18,6 +18,7 @@ from gitops_ctl.iosxe.cached import CachedConfig, digest_spec
 from gitops_ctl.iosxe.model import HALTED_CHANGE, Declaration
 from gitops_ctl.trust.attribution import declared as attribution
 from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, get_hold_message
+from gitops_ctl.trust.attribution.restored import predates_restore
 from gitops_ctl.trust.provenance import Provenance
 
 _SPEC: Final = "/spec"
@@ -104,7 +105,7 @@ class ConfigAuthorizer:
         if (document.place, _SPEC) in revision.provenance.lost:
             detail = revision.provenance.get_void_reason(document.place, _SPEC)
             return replace(declaration, problem=f"{detail}; review the spec and commit a change to it", secrets=())
-        return declaration
+        return replace(declaration, predates_restore=await predates_restore(revision, declaration.commit))
 
     async def _digest_declared_spec(self, config: CachedConfig, document: Document) -> str:
         key, known = config.state.key, self._spec_digests.get(config.state.key)

@@ -28,6 +28,7 @@ class GrantReason(enum.StrEnum):
     CANARY_PENDING = "CanaryPending"
     BUDGET_EXHAUSTED = "BudgetExhausted"
     CONSENT_REQUIRED = "ConsentRequired"
+    RESTORED = "Restored"
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
     DEVICE_NOT_MANAGED = "DeviceNotManaged"
@@ -57,6 +58,7 @@ WARNING_REASONS: Final = frozenset(
         GrantReason.DEVICE_NOT_MANAGED,
         GrantReason.NOT_DECLARED,
         GrantReason.NOT_STARTED,
+        GrantReason.RESTORED,
     }
 )
 """Reasons that need a person's attention."""
@@ -122,7 +124,8 @@ class Declaration:
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
         keys, secrets: of the declared spec.
-        allowed_halt: digest of the halt in spite of which a signed consent lets this object be written.
+        allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
+        predates_restore: the installation of a restored backup may have written this spec.
         void_consents: consent type, or HALTED_CHANGE, to the reason why the one in Git does not count.
     """
 
@@ -135,6 +138,7 @@ class Declaration:
     secrets: tuple[str, ...] = ()
     consents: tuple[GrantedConsent, ...] = ()
     allowed_halt: str = ""
+    predates_restore: bool = False
     void_consents: Mapping[str, str] = field(default_factory=dict)
 
 

@@ -210,6 +210,15 @@ rules:
   verbs:
   - create
   - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-worker-key
+  resources:
+  - secrets
+  verbs:
+  - get
+  - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -271,6 +280,15 @@ rules:
   - events
   verbs:
   - create
+  - patch
+- apiGroups:
+  - ''
+  resourceNames:
+  - gitops-ctl-worker-key
+  resources:
+  - secrets
+  verbs:
+  - get
   - patch
 - apiGroups:
   - ops.cisco.vk
@@ -944,6 +962,19 @@ data:
     \ \"requiredTopologyKeys\": [\"topology.cisco.vk/managed\"],\n  \"projectedTopologyKeys\": [],\n  \"globalMaxConcurrentTransfers\":
     1,\n  \"globalMaxUnavailable\": 1,\n  \"domainMaxConcurrentTransfers\": {\"topology.cisco.vk/managed\": 1},\n  \"domainMaxUnavailable\":
     {\"topology.cisco.vk/managed\": 1},\n  \"healthFreshnessSeconds\": 300,\n  \"ledgerName\": \"gitops-ctl-topology-ledger\"\n}\n"
+---
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-worker-key
+  namespace: namespace-placeholder
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+    app.kubernetes.io/managed-by: Helm
+type: gitops-ctl.dev/worker-key
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

@@ -62,7 +62,7 @@ def _check_config(config: ObjectSummary) -> Iterator[Problem]:
     ready = config.ready
     if config.phase == "Drifted":
         yield Problem(Topic.DRIFT, ready.reason, ready.message)
-    elif ready.reason == "ConsentRequired":
+    elif ready.reason in ("ConsentRequired", "Restored"):
         yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
     elif ready.reason == "ApplyFailed" or (
         config.phase == "Failed" and config.get_condition("Stalled").status == "True"

@@ -30,6 +30,8 @@ def observe_tip(snapshot: SourceSnapshot, *, commit: str, now: datetime) -> Sour
     """
     previous = snapshot.observed if snapshot.observed is not None and snapshot.observed.revision == commit else None
     observed = previous or ObservedTip(commit, now.replace(microsecond=0))
+    if snapshot.restored is not None and snapshot.restored.tip is None:
+        snapshot = replace(snapshot, restored=snapshot.restored.model_copy(update={"tip": commit}))
     return replace(snapshot, observed=observed, first_seen=snapshot.first_seen.observed(commit, at=observed.at))
 
 

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from gitops_ctl.api.gitops.git_source import RestoreRecord
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.conditions import Condition
 from gitops_ctl.core.errors import GitopsError
@@ -98,3 +99,4 @@ class SourceSnapshot:
     requested_at: str = ""
     signer: str = ""
     resolved_files: Condition | None = None
+    restored: RestoreRecord | None = None

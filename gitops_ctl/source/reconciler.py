@@ -270,6 +270,7 @@ class GitSourceReconciler:
             first_seen=parse_first_seen(status),
             observed=parse_observed(status),
             accepted=parse_acceptance(status),
+            restored=status.restored,
             requested_at=requested or state.snapshot.requested_at,
             error=None,
         )

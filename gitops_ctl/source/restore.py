@@ -57,6 +57,7 @@ def parse_snapshot(status: GitSourceStatus, *, trusted: bool) -> SourceSnapshot:
         observed=parse_observed(status),
         accepted=parse_acceptance(status),
         requested_at=status.last_handled_reconcile_at or "",
+        restored=status.restored,
     )
     rejected = status.rejected
     if not trusted or rejected is None:

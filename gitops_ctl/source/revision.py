@@ -87,6 +87,7 @@ def publish_revision(
     if accepted is None or not verified.tree:
         deps.revisions.withdraw(source, reason=ErrorCode.SOURCE_NOT_ACCEPTED.reason)
         return
+    restored = result.snapshot.restored
     before, state.lease = state.lease, deps.clones.lease_path(request.repository)
     deps.revisions.publish(
         AcceptedRevision(
@@ -103,6 +104,7 @@ def publish_revision(
             effects_allowed=result.snapshot.effects_allowed,
             signer=result.snapshot.signer,
             policy_path=get_str(obj, "spec", "trust", "policyPath", default=POLICY_PATH),
+            restored_tip=(restored.tip or accepted.revision) if restored else "",
         )
     )
     if before is not None:

@@ -52,6 +52,8 @@ def build_status(
         status["observed"] = {"revision": snapshot.observed.revision, "at": to_rfc3339(snapshot.observed.at)}
     if snapshot.accepted is not None:
         status["accepted"] = _acceptance_to_json(snapshot.accepted)
+    if snapshot.restored is not None:
+        status["restored"] = snapshot.restored.to_dict()
     if snapshot.rejection is not None and not snapshot.pending:
         status["rejected"] = _rejection_to_json(snapshot.rejection)
     return status

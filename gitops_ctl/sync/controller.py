@@ -15,6 +15,7 @@ from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.first_uid import fetch_cluster_id
 from gitops_ctl.kube.resources import INVENTORY, SYNC
 from gitops_ctl.kube.runtime.builder import ControllerBuilder, ManagedController
 from gitops_ctl.kube.runtime.cache import CacheChange
@@ -109,8 +110,7 @@ class SyncController(ManagedController):
             GitopsError: the namespace cannot be read.
         """
         await self.clusters.__aenter__()
-        system = await self._client.get("/api/v1/namespaces/kube-system")
-        cluster_uid = get_str(system, "metadata", "uid")
+        cluster_uid = await fetch_cluster_id(self._client)
         index = DesiredStateIndex(
             revisions=self._revisions,
             load=self._load,

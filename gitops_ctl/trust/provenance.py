@@ -97,6 +97,7 @@ class AcceptedRevision:
         effects_allowed: False while the accepted commit itself is rejected.
         signer: the person responsible for the commit, for Events.
         policy_path: the path of the trust policy in the commit.
+        restored_tip: the first tip that was seen after a restore from a backup; empty without one.
     """
 
     source: NamespacedName
@@ -112,6 +113,7 @@ class AcceptedRevision:
     effects_allowed: bool
     signer: str = ""
     policy_path: str = POLICY_PATH
+    restored_tip: str = ""
 
 
 class AcceptedRevisions:

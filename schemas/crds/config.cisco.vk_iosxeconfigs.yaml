@@ -899,6 +899,13 @@ spec:
                     - result
                     - at
                     type: object
+                  restore:
+                    enum:
+                    - Held
+                    - Released
+                    type: string
+                    description: '`Held` after a restore from a backup, until the device needs no change or a signed consent
+                      names the plan.'
                 required:
                 - generation
                 - state

@@ -41,6 +41,7 @@ rules:
   (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxeconfigs") "verbs" $read)
   (dict "apiGroups" (list "config.cisco.vk") "resources" (list "iosxeconfigs/status") "verbs" (list "patch"))
   (dict "apiGroups" (list "events.k8s.io") "resources" (list "events") "verbs" (list "create" "patch"))
+  (dict "apiGroups" (list "") "resources" (list "secrets") "resourceNames" (list "gitops-ctl-worker-key") "verbs" (list "get" "patch"))
 }}
 {{- $workers := dict
   "app-hosting-read-only" (list $nodes)

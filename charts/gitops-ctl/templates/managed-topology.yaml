@@ -284,6 +284,16 @@ subjects:
 {{- end }}
 {{- range $topology.namespaces }}
 ---
+# The network worker stores a copy of its key here, where a backup can read it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: gitops-ctl-worker-key
+  namespace: {{ . | quote }}
+  labels:
+    {{- include "gitops-ctl.labels" $root | nindent 4 }}
+type: gitops-ctl.dev/worker-key
+---
 # The workers of one device namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -58,6 +58,7 @@ Phase = Literal[
 FamilyState = Literal["Pending", "InSync", "Drifted", "ApplyError", "Skipped", "Unsupported"]
 ConsentType = Literal["MassRemoval", "ManagementChange"]
 GrantState = Literal["Granted", "Waiting", "Halted", "Denied", "ReadOnly"]
+RestoreState = Literal["Held", "Released"]
 OutcomeResult = Literal["Applied", "Unchanged", "Blocked", "Failed", "RolledBack"]
 ResendCause = Literal["VrfChange", "SpanningTreeRange", "WholeEntry"]
 
@@ -183,6 +184,8 @@ class Grant(Model):
     """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
     halt: Halt | None = None
     """The failure that halts this object, or that halted it before its last change."""
+    restore: RestoreState | None = None
+    """`Held` after a restore from a backup, until the device needs no change or a signed consent names the plan."""
 
     def permits_write(self, generation: int) -> bool:
         """Return True if the worker may write `generation` to the device."""

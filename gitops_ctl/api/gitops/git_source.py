@@ -202,6 +202,15 @@ class ObservedRevision(Model):
     """Time at which the manager first observed this commit."""
 
 
+class RestoreRecord(Model):
+    """The last restore from a backup."""
+
+    backup_time: Timestamp
+    """Time at which the backup was made."""
+    tip: CommitId | None = None
+    """The tip at the first poll afterwards. The former installation may have acted on every commit up to it."""
+
+
 class Reviewer(Model):
     """An approving review that counted toward a merge."""
 
@@ -340,6 +349,7 @@ class GitSourceStatus(Model):
     Key validity is checked against these times, not commit dates.
     """
     rejected: RejectedCommit | None = None
+    restored: RestoreRecord | None = None
     conditions: Conditions = ()
     """Current conditions of the object."""
 

@@ -12,7 +12,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.redaction import register_spec_comparison
 from gitops_ctl.documents.rules.document_rules import register_check
-from gitops_ctl.documents.rules.holds import register_hold
+from gitops_ctl.documents.rules.holds import HoldInputs, register_hold
 from gitops_ctl.documents.rules.references import register_references
 from gitops_ctl.documents.rules.set_rules import SetRule, register_set_rule
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -34,6 +34,7 @@ def register() -> None:
         register_check(kind, _check_document)
         register_hold(kind, check_identity)
         register_health(kind, assess_health)
+    register_hold(NETWORK_CONTROLLER_CONFIG, _hold_restored)
     register_references(NETWORK_CONTROLLER_CONFIG, find_config_references)
     register_spec_comparison(NETWORK_CONTROLLER_CONFIG, ("source",), _compare_sources)
     register_set_rule("network-configs", SetRule(NETWORK_CONTROLLER_CONFIG, list_related_objects, _check_set))
@@ -58,6 +59,12 @@ def _check_document(document: Document) -> Iterable[ObjectDiagnostic]:
 
     check = check_controller if document.id.group_kind == NETWORK_CONTROLLER else check_config
     return check(document, ADAPTERS)
+
+
+def _hold_restored(question: HoldInputs) -> ObjectDiagnostic | None:
+    from gitops_ctl.network.validation.restored import hold_restored_config  # noqa: PLC0415
+
+    return hold_restored_config(question)
 
 
 def _check_set(documents: Sequence[Document], namespace: str) -> Iterable[Diagnostic]:

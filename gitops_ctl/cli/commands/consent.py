@@ -218,6 +218,27 @@ def halted_change(digest: str, file: Path, *, name: str, no_check: bool, **clust
     )
 
 
+@consent.command("after-restore")
+@click.argument("digest")
+@_FILE
+@_NAME
+@_NO_CHECK
+@cluster_options
+def after_restore(digest: str, file: Path, *, name: str, no_check: bool, **cluster: Any) -> int:
+    """Consent to the first write after a backup was restored.
+
+    DIGEST identifies the plan of the IOSXEConfig in FILE.
+    """
+    return _consent_to_config(
+        find_document(file, kind="IOSXEConfig", name=name),
+        ANNOTATION_ALLOW_HALTED_CHANGE,
+        digest,
+        subject="plan",
+        risk="may repeat what was written after the backup was made",
+        target=None if no_check else ClusterTarget(**cluster),
+    )
+
+
 def _consent_to_config(
     document: DocumentLocation, annotation: str, digest: str, *, subject: str, risk: str, target: ClusterTarget | None
 ) -> int:

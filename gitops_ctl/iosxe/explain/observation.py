@@ -25,7 +25,15 @@ from gitops_ctl.iosxe.plan.notes import list_plan_notes
 _CHECK_RECORD_PERIOD_S: Final = 3600
 """While nothing changes, a worker stores the time of its last check only this often."""
 _WAITING_REASONS: Final = frozenset(
-    {REASON_PROGRESSING, REASON_SLOT_PENDING, "GrantPending", "ConsentRequired", "RepairBackoff", "WorkerReadOnly"}
+    {
+        REASON_PROGRESSING,
+        REASON_SLOT_PENDING,
+        "GrantPending",
+        "ConsentRequired",
+        "RepairBackoff",
+        "WorkerReadOnly",
+        "Restored",
+    }
 )
 """With these the condition Ready is False after a successful comparison."""
 

@@ -40,6 +40,7 @@ from gitops_ctl.iosxe.model import (
 )
 from gitops_ctl.iosxe.plan.budgets import Budgets
 from gitops_ctl.iosxe.plan.halts import Halts, build_halt
+from gitops_ctl.iosxe.plan.restore import decide_restore_state, describe_restore_hold
 
 START_TIMEOUT: Final = timedelta(minutes=10)
 """A slot that the worker has not used within this time goes to another device."""
@@ -227,6 +228,16 @@ class _Planner:
             return problem
         if config.drift_policy != "revert":
             return _Decision("ReadOnly", GrantReason.REPORT_ONLY, "driftPolicy is report: the device is not written to")
+        return self._check_restore(config, declaration) or self._decide_write(config, declaration)
+
+    def _check_restore(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
+        if config.plan is None or decide_restore_state(config, declaration) != "Held":
+            return None  # without a plan there is no slot, and so no write
+        if blocker := self._describe_blocker(config):
+            return _Decision("Waiting", GrantReason.DEVICE_BLOCKED, blocker)
+        return _Decision("Waiting", GrantReason.RESTORED, describe_restore_hold(config, declaration))
+
+    def _decide_write(self, config: ConfigState, declaration: Declaration) -> _Decision | None:
         if config.outcome is None:
             return self._decide_by_plan(config, declaration)
         decision = self._decide_by_outcome(config, config.outcome, declaration)
@@ -405,6 +416,7 @@ class _Planner:
             allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
             needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
             halt=self._halts.select(config, commit) if keeps_halt else None,
+            restore=decide_restore_state(config, declaration),
         )
 
 

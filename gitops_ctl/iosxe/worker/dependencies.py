@@ -1,6 +1,6 @@
 """Clients and callbacks of the configuration worker."""
 
-from collections.abc import Callable
+from collections.abc import Awaitable, Callable
 from dataclasses import dataclass
 from typing import Protocol
 
@@ -34,6 +34,7 @@ class ConfigWorkerDependencies:
 
     Attributes:
         load_mask_key: returns the key for the fingerprints of secrets; raises OSError.
+        copy_mask_key: is awaited before each use of the key, to keep it in a Secret.
         observe_write: is called with the trigger, the result and the seconds of each transaction.
     """
 
@@ -42,6 +43,7 @@ class ConfigWorkerDependencies:
     events: EventRecorder
     load_mask_key: Callable[[], bytes]
     observe_write: Callable[[str, str, float], None] = lambda _trigger, _result, _seconds: None
+    copy_mask_key: Callable[[], Awaitable[None]] | None = None
 
     @property
     def worker(self) -> NetworkWorkerDependencies:

@@ -1,17 +1,27 @@
 """The key for the fingerprints of secrets, kept on the worker's volume.
 
 Fingerprints are stored in status, where a plain hash would expose a weak password to guessing. If the key is lost, a new
-one is created and every secret is sent once more.
+one is created and every secret is sent once more. A Secret has a copy, for backups and for a new volume.
 """
 
+import asyncio
+import math
 import os
 import secrets
 import threading
+from base64 import b64decode, b64encode
 from pathlib import Path
 from typing import Final
 
+from gitops_ctl.api.names import FIELD_MANAGER_DEVICE_WORKER, WORKER_KEY_SECRET
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound
+from gitops_ctl.core.json_value import get_str
+from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import SECRET
+
 KEY_FILE: Final = "secret-mask.key"
 _KEY_BYTES: Final = 32
+_COPY_INTERVAL_S: Final = 3600.0
 
 
 class MaskKeyFile:
@@ -28,17 +38,61 @@ class MaskKeyFile:
         Raises:
             OSError: the key can neither be read nor stored.
         """
+        return self.adopt(b"")
+
+    def adopt(self, key: bytes) -> bytes:
+        """Store `key` unless the volume has one or it is not valid, and return what `load` does."""
         with self._lock:
-            self._key = self._key or _read_or_create(self._path)
+            self._key = self._key or _read_or_create(self._path, key)
             return self._key
 
+    def exists(self) -> bool:
+        return bool(self._key) or self._path.exists()
 
-def _read_or_create(path: Path) -> bytes:
+
+class MaskKeyCopy:
+    """Keeps the key in the namespace's Secret. The volume's key wins, so a change of the Secret has no effect."""
+
+    def __init__(self, file: MaskKeyFile, client: KubeClient, namespace: str) -> None:
+        self._file = file
+        self._client = client
+        self._path = SECRET.path(namespace, WORKER_KEY_SECRET)
+        self._lock = asyncio.Lock()
+        self._due_s = -math.inf
+
+    async def update(self) -> None:
+        """Give a new volume the key of the Secret, or the Secret that of the volume. Call it before `load`.
+
+        Raises:
+            OSError: the key can neither be read nor stored.
+            GitopsError: the volume has no key, and it is not known whether the Secret has one.
+        """
+        async with self._lock:
+            if (now_s := self._client.clock.boot_s()) < self._due_s:
+                return
+            try:
+                await self._exchange()
+            except (Forbidden, NotFound):
+                pass  # an earlier chart has neither the Secret nor the permission; `backup` reports that
+            except GitopsError:
+                if not self._file.exists():
+                    raise
+                return
+            self._due_s = now_s + _COPY_INTERVAL_S
+
+    async def _exchange(self) -> None:
+        stored = b64decode(get_str(await self._client.get(self._path), "data", KEY_FILE))
+        if (key := await asyncio.to_thread(self._file.adopt, stored)) != stored:
+            patch = {"data": {KEY_FILE: b64encode(key).decode()}}
+            await self._client.patch_merge(self._path, patch, manager=FIELD_MANAGER_DEVICE_WORKER)
+
+
+def _read_or_create(path: Path, offered: bytes) -> bytes:
     if path.exists() and len(key := path.read_bytes()) == _KEY_BYTES:
         # Mounting a volume with an fsGroup makes its files readable by the group.
         path.chmod(0o600)
         return key
-    key = secrets.token_bytes(_KEY_BYTES)
+    key = offered if len(offered) == _KEY_BYTES else secrets.token_bytes(_KEY_BYTES)
     fresh = path.with_suffix(".new")
     with open(os.open(fresh, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "wb") as file:
         file.write(key)

@@ -315,6 +315,8 @@ class _Reconcile:
 
     async def _load_key(self) -> bytes:
         try:
+            if self._deps.copy_mask_key is not None:
+                await self._deps.copy_mask_key()
             return await asyncio.to_thread(self._deps.load_mask_key)
         except OSError as error:
             raise ConfigBlocked("VolumeUnusable", f"the worker cannot keep its key on its volume: {error}") from None

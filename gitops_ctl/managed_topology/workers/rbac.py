@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from types import MappingProxyType
 from typing import Final
 
+from gitops_ctl.api.names import WORKER_KEY_SECRET
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects
 
@@ -40,6 +41,14 @@ _NETWORK_READ: Final[Permissions] = MappingProxyType(
         ("ops.cisco.vk", "iosxesoftwareupgrades"): _READ,
     }
 )
+_KEY_RULE: Final = {
+    "apiGroups": [""],
+    "resources": ["secrets"],
+    "resourceNames": [WORKER_KEY_SECRET],
+    "verbs": ["get", "patch"],
+}
+"""For backups, and optional too. Without `create`, which would let a worker ask for another account's token."""
+_KEY_ROLES: Final = ("network-management-read-only", "network-management-read-write")
 WORKER_PERMISSIONS: Final[Mapping[str, Permissions]] = MappingProxyType(
     {
         "app-hosting-read-only": {_NODES: _GET},
@@ -67,7 +76,7 @@ def check_role(live: JsonObject | None, name: str) -> str:
         return "it does not exist"
     if get_object(live, "aggregationRule"):
         return "it is aggregated from other roles"
-    rules = get_objects(live, "rules")
+    rules = [rule for rule in get_objects(live, "rules") if rule != _KEY_RULE or name not in _KEY_ROLES]
     if any(rule.get(key) for rule in rules for key in ("resourceNames", "nonResourceURLs")):
         return "it has rules that are not part of this release"
     granted: dict[tuple[str, str], set[str]] = {}

@@ -9,6 +9,7 @@ from typing import Final, cast
 from gitops_ctl.api.cisco.network_controller import ConfigMapKeyRef
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
+from gitops_ctl.api.names import ANNOTATION_FIRST_UID
 from gitops_ctl.core.canonical import canonical_json, digest
 from gitops_ctl.core.conditions import format_causes
 from gitops_ctl.core.errors import Refused
@@ -62,7 +63,8 @@ def build_desired_state(
     redacted: JsonValue = {name: get_object(document, stripe)[name] for name in spec.managed_sections}
     for pointer, alias in aliases.items():
         redacted = replace_leaf(redacted, parse_pointer(pointer), {"$secretRef": alias})
-    hashes = {alias: _hash_secret(value, salt=config.metadata.uid) for alias, value in secrets.items()}
+    salt = config.metadata.annotations.get(ANNOTATION_FIRST_UID) or config.metadata.uid
+    hashes = {alias: _hash_secret(value, salt=salt) for alias, value in secrets.items()}
     unsupported: dict[str, list[str]] = {}
     for pointer in intent.unsupported:
         unsupported.setdefault(parse_pointer(pointer)[0], []).append(pointer)

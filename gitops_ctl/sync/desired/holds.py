@@ -19,7 +19,9 @@ from gitops_ctl.kube.errors import KindNotServed, NamespaceMissing
 from gitops_ctl.sync.apply.ssa import ApplyTarget
 from gitops_ctl.sync.model import ApplyAction, ApplyResult, DesiredManifest, HeldObject
 
-TRANSIENT_HOLDS: Final = frozenset({ErrorCode.SWITCH_IN_PROGRESS, ErrorCode.DEVICE_LOCKED, ErrorCode.ROLLOUT_STATE})
+TRANSIENT_HOLDS: Final = frozenset(
+    {ErrorCode.SWITCH_IN_PROGRESS, ErrorCode.DEVICE_LOCKED, ErrorCode.ROLLOUT_STATE, ErrorCode.DEPENDENCY_NOT_READY}
+)
 """Holds that can clear without a new commit."""
 
 

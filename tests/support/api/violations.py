@@ -216,6 +216,7 @@ def _source_status() -> dict[str, Any]:
             "recoveries": [{**recovery, "person": "network-author", "reason": "Unsigned", "skipped": 1}],
         },
         "firstSeen": [{"tip": COMMIT, "firstSeenAt": MOMENT}],
+        "restored": {"backupTime": MOMENT, "tip": COMMIT},
         "rejected": {
             "commit": COMMIT,
             "person": "network-author",

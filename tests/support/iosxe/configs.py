@@ -95,6 +95,7 @@ def a_full_config() -> dict[str, Any]:
             "secrets": ["enable"],
             "allowUnconfirmedWrites": True,
             "needsSlot": True,
+            "restore": "Released",
             "halt": {
                 **{"digest": DIGEST, "commit": COMMIT, "config": "campus/access-2", "content": DIGEST},
                 **{"result": "RolledBack", "reason": "NotConfirmed", "at": MOMENT},

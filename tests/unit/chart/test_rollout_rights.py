@@ -49,6 +49,7 @@ OBSERVER = {
     ("config.cisco.vk", "iosxeconfigs"): READ,
     ("config.cisco.vk", "iosxeconfigs/status"): {"patch"},
     ("events.k8s.io", "events"): {"create", "patch"},
+    ("", "secrets"): {"get", "patch"},
 }
 LEASES = ("coordination.k8s.io", "leases")
 WORKERS: dict[str, dict[tuple[str, str], set[str]]] = {

@@ -29,3 +29,9 @@ def build_lease(renewed, holder="manager-0"):
 )
 def test_the_hint_follows_the_lease(lease, summary, level):
     assert build_manager_hint(lease, [summary], now=NOW).partition(":")[0] == level
+
+
+@pytest.mark.parametrize("holder", ["gitops-ctl-moved", "gitops-ctl-restore/sha256:0123"])
+def test_a_lease_that_a_move_or_a_restore_holds_is_no_running_manager(holder):
+    lease = {"spec": {"holderIdentity": holder, "leaseDurationSeconds": 2**31 - 1}}
+    assert build_manager_hint(lease, [], now=NOW).startswith("warning:")

@@ -42,6 +42,16 @@ def test_a_consent_is_written_only_if_the_device_waits_for_it(tmp_path, capsys, 
         assert run([*arguments, "--no-check"]) == (2 if told else 0)
 
 
+@pytest.mark.parametrize(("restore", "code"), [("Held", 2), ("Released", 1)])
+def test_a_consent_after_a_restore_names_the_plan_of_a_held_device(tmp_path, restore, code):
+    file = tmp_path / "access-1.yaml"
+    file.write_text(build_text())
+    status = {"plan": a_plan(), "grant": {"generation": 1, "state": "Waiting", "restore": restore}}
+    live = a_config(metadata={"namespace": "campus", "generation": 1}, driftPolicy="revert") | {"status": status}
+    with listed_cluster(tmp_path, {}, reads={PATH: live}) as kubeconfig:
+        assert run(["consent", "after-restore", DIGEST, str(file), "--kubeconfig", str(kubeconfig)]) == code
+
+
 @pytest.mark.parametrize(("person", "code"), [("bob", 2), ("ann", 1)])
 def test_a_consent_is_written_only_for_a_key_that_has_its_verb(tmp_path, capsys, monkeypatch, person, code):
     monkeypatch.delenv("KUBECONFIG", raising=False)

@@ -1,0 +1,1 @@
+"""`gitops-ctl backup` and `gitops-ctl restore`."""

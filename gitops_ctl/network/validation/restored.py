@@ -1,0 +1,45 @@
+"""Keeps a restored NetworkControllerConfig in report mode while applying it could repeat a write."""
+
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
+from gitops_ctl.api.names import ANNOTATION_RESTORED_AT
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
+from gitops_ctl.documents.rules.holds import HoldInputs
+from gitops_ctl.documents.shape import ObjectDiagnostic
+
+
+def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
+    """Hold apply mode unless the spec is that of the backup, and the controller has all of it.
+
+    The Sync owns the annotation and does not declare it, so its first apply removes it. That ends the hold.
+    """
+    live = question.old or EMPTY
+    is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)
+    if not is_restored or get_str(question.new, "spec", "mode") != "apply":
+        return None
+    if not _has_same_spec(question.new, live):
+        cause = "the spec has changed since"
+    elif get_int(live, "status", "driftCount"):
+        cause = "the controller differs from Git"
+    elif get_str(live, "status", "phase") in ("InSync", "Drifted"):
+        return None
+    else:
+        message = "it was restored from a backup, and stays in report mode until it is compared with the controller"
+        return ObjectDiagnostic(ErrorCode.DEPENDENCY_NOT_READY, message, "/spec/mode")
+    message = (
+        f"it was restored from a backup, and {cause}, so a write may be repeated; commit mode: report, review the "
+        "differences, and then commit mode: apply"
+    )
+    return ObjectDiagnostic(ErrorCode.RESTORE_UNREVIEWED, message, "/spec/mode")
+
+
+def _has_same_spec(*objects: JsonObject) -> bool:
+    try:
+        new, old = (
+            parse(NetworkControllerConfigSpec, {**get_object(obj, "spec"), "mode": "report"}) for obj in objects
+        )
+    except Refused:
+        return False
+    return new == old

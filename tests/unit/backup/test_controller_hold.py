@@ -1,0 +1,46 @@
+"""When a restored NetworkControllerConfig may apply again."""
+
+import pytest
+
+from gitops_ctl.backup.plan import build_field_managers, build_manifest
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.documents.rules.holds import HoldInputs
+from gitops_ctl.network.validation.restored import hold_restored_config
+from tests.support.cluster.backups import a_backup, an_object
+
+SPEC = {
+    "controllerRef": {"name": "catalyst"},
+    "managedSections": ["sites"],
+    "source": {"inline": {"sites": {}}},
+    "modelSource": {"format": "netascode-catalyst-center", "modelVersion": "0.3.0"},
+    "mode": "apply",
+}
+SAVED = an_object("NetworkControllerConfig", spec={**SPEC, "scope": "global"})
+
+
+@pytest.mark.parametrize(
+    ("change", "status", "code"),
+    [
+        ({}, {"phase": "InSync"}, None),
+        ({}, {}, ErrorCode.DEPENDENCY_NOT_READY),
+        ({}, {"phase": "Failed"}, ErrorCode.DEPENDENCY_NOT_READY),
+        ({}, {"phase": "Drifted", "driftCount": 1}, ErrorCode.RESTORE_UNREVIEWED),
+        ({"prunePolicy": "Delete"}, {"phase": "InSync"}, ErrorCode.RESTORE_UNREVIEWED),
+        ({"prunePolicy": "Delete", "mode": "report"}, {}, None),
+    ],
+)
+def test_apply_mode_returns_only_if_there_is_nothing_to_repeat(change, status, code):
+    new, live = {**SAVED, "spec": SPEC | change}, {**build_manifest(SAVED, a_backup(), {}), "status": status}
+    hold = hold_restored_config(HoldInputs(new, live))
+    assert (hold and hold.code) == code
+    assert hold_restored_config(HoldInputs(new, SAVED)) is None
+
+
+def test_the_next_apply_of_the_sync_removes_the_mark_and_is_not_skipped():
+    applier = {"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": {"f:spec": {}}}
+    saved = an_object("NetworkControllerConfig", metadata={"managedFields": [applier]})
+    (entry,) = build_field_managers(saved, {})
+    assert entry["fieldsV1"]["f:metadata"] == {"f:annotations": {"f:gitops-ctl.dev/restored-at": {}}}
+    entries = [{"kind": kind, "declaredDigest": "1"} for kind in ("NetworkControllerConfig", "ConfigMap")]
+    inventory = build_manifest(an_object("Inventory", spec={"entries": entries}), a_backup(), {})
+    assert [entry.get("declaredDigest") for entry in inventory["spec"]["entries"]] == [None, "1"]
