@@ -149,13 +149,14 @@ def check_change(site: Site, expected: dict[str, tuple[str, str]], url: str) -> 
     assert site.server.wait_for_state().url == url
 
 
-# The first switch is the canary. Each switch gets one commit with a timer, and one that confirms it.
+# The first switch is the canary. Each switch gets one commit with a timer, and one that confirms it. An outage
+# that outlasts such a timer halts the change by design, so the rounds at a commit need a machine that is not overloaded.
 @pytest.mark.parametrize(
     ("victim", "request_name", "number"),
     [
-        ("all", "commit", 3),
+        ("all", "edit-config", 1),
+        pytest.param("all", "commit", 3, marks=soak),
         pytest.param("all", "commit", 2, marks=soak),
-        pytest.param("all", "edit-config", 1, marks=soak),
         pytest.param("supervisor", "save-config", 2, marks=soak),
         pytest.param("etcd", "commit", 1, marks=soak),
         pytest.param("kube-apiserver", "commit", 3, marks=soak),
