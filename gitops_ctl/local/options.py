@@ -40,7 +40,9 @@ class SystemOptions:
             options = msgspec.json.decode(directory.options.read_bytes(), type=SystemOptions)
             ip_address(options.address)
         except FileNotFoundError:
-            return SystemOptions()
+            # An earlier release kept no options, but a directory for each namespace that had a worker.
+            served = [path.name for path in directory.devices.glob("*") if path.is_dir()]
+            return SystemOptions(devices=served[0] if len(served) == 1 else "")
         except (ValueError, msgspec.DecodeError) as error:
             raise BlockedError(
                 f"the remembered options are damaged: {error}",

@@ -178,8 +178,9 @@ class SystemDirectory:
 
     def last_failure(self) -> str:
         """Return why the last run ended unexpectedly, or ""."""
-        with suppress(OSError):
-            return self._failure.read_text()
+        # Root prints the record of the server, whose user could replace it with a link.
+        with suppress(OSError), open(os.open(self._failure, os.O_RDONLY | os.O_NOFOLLOW)) as stream:
+            return stream.read()
         return ""
 
     def write_failure(self, reason: str) -> None:

@@ -4,7 +4,6 @@ from collections.abc import Awaitable, Callable
 from typing import Final
 
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.local.certificates import is_renewal_due
 from gitops_ctl.local.cluster.encryption import encrypt_stored_secrets
 from gitops_ctl.local.cluster.store import open_store
@@ -67,7 +66,7 @@ class Upkeep:
                 if await duty():
                     return
                 last_error = ""
-            except (GitopsError, OSError) as error:
+            except Exception as error:  # noqa: BLE001 - no duty is worth stopping the system for
                 if str(error) != last_error:
                     self._log(f"cannot {what}, retrying: {error}")
                 last_error = str(error)

@@ -176,7 +176,9 @@ def people(*, system: SystemDirectory, output: OutputFormat) -> None:
         async with _connect(system) as client:
             return await list_people(client)
 
-    now, rows, items = SystemClock().wall(), [], []
+    now = SystemClock().wall()
+    rows: list[tuple[str, ...]] = []
+    items: list[JsonObject] = []
     for person in run_async(fetch()):
         expires, is_expired = to_rfc3339(person.expires), person.expires <= now
         rows.append((person.name, person.role, f"{expires}{' (expired)' * is_expired}"))

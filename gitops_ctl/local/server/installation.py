@@ -158,6 +158,7 @@ def _save_options(directory: SystemDirectory, options: SystemOptions) -> None:
     if directory.path.stat().st_uid != account.pw_uid:
         run_command("chown", "-R", f"{account.pw_uid}:{account.pw_gid}", f"{directory.path}/")
     # As that user, who must read the file, and who could have put a link in its place.
+    os.setgroups([])
     os.setegid(account.pw_gid)
     os.seteuid(account.pw_uid)
     try:

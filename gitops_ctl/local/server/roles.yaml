@@ -72,7 +72,9 @@ spec:
         ['labels', 'finalizers', 'ownerReferences'].all(key,
           variables.versions[0].metadata[?key] == variables.versions[1].metadata[?key])
       message: an operator may suspend, resume and reconcile; change the metadata with a signed commit
-    - expression: variables.suspends || variables.applied[0] == variables.applied[1]
+    - expression: >-
+        variables.applied[0] == variables.applied[1] ||
+        (variables.suspends && variables.applied[0].all(a, variables.applied[1].exists(b, a.manager == b.manager)))
       message: Git sets this field, so only a signed commit changes it
 ---
 apiVersion: admissionregistration.k8s.io/v1

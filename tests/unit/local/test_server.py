@@ -19,6 +19,7 @@ from gitops_ctl.local.health import check_service, find_problems
 from gitops_ctl.local.options import SystemOptions
 from gitops_ctl.local.server import installation
 from gitops_ctl.local.state import SystemDirectory, SystemState
+from tests.compatibility.releases import FIXTURES
 
 RUNNING = SystemState("kind", "https://127.0.0.1:1", "", "v1", 1, {})
 MIB = 1024**2
@@ -109,6 +110,10 @@ def test_up_remembers_its_options_until_a_reset(tmp_path, monkeypatch):
     for options in ("--devices a --listen 127.0.0.1", "--no-manager", "--controllers b", "--reset", ""):
         assert run(["up", "--directory", str(tmp_path), *options.split()]) == 0
     assert requests == [("a", "", 6443), ("", "", 6443), ("a", "b", 6443), ("", "", 0), ("", "", 0)]
+
+
+def test_the_devices_of_an_earlier_release_keep_their_worker():
+    assert SystemOptions.load(SystemDirectory(FIXTURES / "1b339986/state/up")) == SystemOptions(devices="campus")
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"nodes": "1"}', '{"address": "nowhere"}'])
