@@ -13,8 +13,9 @@ from gitops_ctl.backup.model import Backup, format_name
 from gitops_ctl.backup.plan import has_other_content, list_notes
 from gitops_ctl.backup.progress import wait_until_compared
 from gitops_ctl.backup.restore import RestorePlan, apply_restore, plan_restore
-from gitops_ctl.cli.backup.options import installation_options, load_installation, read_passphrase
+from gitops_ctl.cli.backup.passphrase import read_passphrase
 from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.installation import installation_options, load_installation
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode

@@ -12,8 +12,9 @@ from gitops_ctl.backup.archive import encrypt_backup, parse_recipients, write_fi
 from gitops_ctl.backup.collect import collect_backup
 from gitops_ctl.backup.model import Backup, format_name
 from gitops_ctl.backup.move import require_movable, stop_installation
-from gitops_ctl.cli.backup.options import installation_options, load_installation, read_passphrase
+from gitops_ctl.cli.backup.passphrase import read_passphrase
 from gitops_ctl.cli.connection import connect, run_async
+from gitops_ctl.cli.installation import installation_options, load_installation
 from gitops_ctl.cli.output import confirm, echo
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode

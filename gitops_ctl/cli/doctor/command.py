@@ -12,7 +12,7 @@ import click
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.cli.connection import ClusterTarget, connect, run_async, validate_namespace
 from gitops_ctl.cli.doctor import devices, product, sources
-from gitops_ctl.cli.doctor.model import CheckOutcome, Finding, Installation
+from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation
 from gitops_ctl.cli.installation import choose_system, installation_options, load_installation
 from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, output_option, write_result
 from gitops_ctl.core.clock import SystemClock

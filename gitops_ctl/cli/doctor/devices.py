@@ -4,7 +4,7 @@ from collections.abc import AsyncIterator, Mapping
 from typing import Final
 
 from gitops_ctl.api.cisco.iosxe_config import ConfigSecretRef
-from gitops_ctl.cli.doctor.model import Finding, Installation, format_subject
+from gitops_ctl.cli.doctor.check import Finding, Installation, format_subject
 from gitops_ctl.cli.doctor.product import check_deployment
 from gitops_ctl.core.errors import Refused, TerminalError
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str

@@ -8,7 +8,7 @@ from gitops_ctl.api.names import MANAGER_LEASE
 from gitops_ctl.api.schemas.compat import require_fields
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.bootstrap.install import ADMISSION
-from gitops_ctl.cli.doctor.model import CheckOutcome, Finding, Installation, format_subject
+from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.cli.manager_hint import describe_manager_absence
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused

@@ -3,7 +3,7 @@
 from collections.abc import AsyncIterator
 
 from gitops_ctl.bootstrap.install import ADMISSION
-from gitops_ctl.cli.doctor.model import CheckOutcome, Finding, Installation, format_subject
+from gitops_ctl.cli.doctor.check import CheckOutcome, Finding, Installation, format_subject
 from gitops_ctl.cli.kinds import get_ready_condition
 from gitops_ctl.cli.reasons.catalog import find_action
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
