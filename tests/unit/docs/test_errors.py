@@ -43,7 +43,7 @@ OURS = {
     *("ForgeUnavailable", "ForgeRateLimited", "ForgeRefused", "PullRequestExists", "NoDifference"),
     *("HeadMissing", "BaseMissing", "NotOffered"),
     "CheckEnded",
-    "HelmValuesRefused",
+    *("HelmValuesRefused", "RestoreUnreviewed"),
     *("ProxyInvalid", "ProxyFailed", "NotificationsInvalid", "NotificationFailed"),
     *("RemoteUnavailable", "DecryptionFailed", "RenderNotAuthorized", "RenderFailed", "RenderUnstable", "WindowClosed"),
     *(
