@@ -96,7 +96,8 @@ class BackupSite:
         while self._parts:
             await self._parts.pop().stop(graceful=False)
         await take_down(self.cluster.directory, purge=True)
-        assert not self.cluster.directory.path.exists()
+        assert not self.cluster.directory.etcd.exists()
+        assert not self.cluster.directory.devices.exists()
 
     async def run(self, *arguments: str, code: int = 0, typed: str | None = None) -> CommandResult:
         done = await run_cli(*arguments, kubeconfig=self.cluster.kubeconfig, typed=typed, cwd=self.repo.path)
