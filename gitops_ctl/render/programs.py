@@ -14,6 +14,7 @@ from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.core.sandbox.program import OutputTooLargeError, run_program
 from gitops_ctl.render.errors import build_render_error
+from gitops_ctl.render.secret_values import redact_inputs
 from gitops_ctl.render.workspace import REPOSITORY
 
 KUSTOMIZE: Final = "kustomize"
@@ -79,6 +80,7 @@ class Programs:
         text = text.partition("\ngoroutine ")[0].partition("\nUse --debug flag")[0]
         text = f"\n{text}".partition("\nError: ")[2] or text
         text = text.replace(f"{root}/{REPOSITORY}/", "").replace(f"{root}/", "")
+        text = redact_inputs(text, root)
         words = redact_text(" ".join("".join(char if char.isprintable() else " " for char in text).split()))
         # Both programs wrap errors, so the cause is at the end.
         if len(words) > _MAX_MESSAGE:

@@ -19,6 +19,8 @@ OPT_OUT: Final = "kustomize.toolkit.fluxcd.io/substitute"
 _TOKEN: Final = re.compile(r"\$[${]")
 _TOKEN_IN_WORD: Final = re.compile(r"\$\{|\}")
 _HEAD: Final = re.compile(r"(#?)(\w+)(:[-=?+]|[:=]|[,^]{1,2}|/[/#%]?|##?|%%?|(?=\}))")
+_LINE_BREAKS: Final = re.compile("[\n\r\x85\u2028\u2029]")
+"""Every character at which a YAML 1.1 parser ends a line."""
 _DEFAULTS: Final = ("=", ":=", ":-", ":?", ":+")
 _MAX_NESTING: Final = 16
 _MAX_TRIMMED: Final = 1024
@@ -79,7 +81,10 @@ class Substituter:
             raise build_render_error(f"the expression for {name} has no closing brace", hint=_ESCAPE_HINT)
         if self.is_strict and name not in self.variables and operator not in _DEFAULTS:
             raise build_render_error(f"the variable {name} is not defined", hint=f"define it; or {_ESCAPE_HINT}")
-        value, word = self.variables.get(name, "").replace("\n", ""), "".join((*parts, text[position : token.start()]))
+        value, word = (
+            _LINE_BREAKS.sub("", self.variables.get(name, "")),
+            "".join((*parts, text[position : token.start()])),
+        )
         self.remaining -= len(word) + len(value) * (1 + len(word) if operator == "//" else 1)
         # A pattern is tried at every length of the value, so the limit also has to bound the time.
         self.remaining -= len(value) * (len(value) + len(word)) if operator.startswith(("#", "%")) else 0

@@ -307,3 +307,37 @@ def test_no_plugin_runs(checkout: Checkout) -> None:
     script.chmod(0o755)
     assert "plugins disabled" in checkout.fail({}, KUSTOMIZE)
     assert not mark.exists()
+
+
+SECRET = "apiVersion: v1\nkind: Secret\nmetadata: {name: radius}\nstringData: {shared: violet-4417}\n"
+ADD_VALUE = (
+    "[{op: add, path: /missing/key, value: amber-9023}, {op: test, path: /stringData/shared, value: amber-9023}]"
+)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"kustomization.yaml": "secretGenerator: [{name: radius, literals: [A=violet-4417, 'B:amber-9023', C=4417]}]"},
+        {"kustomization.yaml": "secretGenerator: [{name: radius, envs: [env]}]", "env": "A=violet-4417\nA=amber-9023"},
+        {"kustomization.yaml": "resources: [s.yaml]", "s.yaml": SECRET.replace("{name: radius}", "{}")},
+        {"kustomization.yaml": f"patches: [{{patch: {SECRET.replace('v1', '[')!r}}}]".replace("'", '"')},
+        {
+            "kustomization.yaml": f"{{resources: [s.yaml], patches: [{{target: {{kind: Secret}}, patch: '{ADD_VALUE[:-1]}'}}]}}",
+            "s.yaml": SECRET,
+        },
+        {
+            "Chart.yaml": "{apiVersion: v2, name: app, version: 1.0.0}",
+            "values.yaml": "radius: {password: violet-4417}",
+            "templates/a.yaml": '{{ fail (printf "%s is too short" .Values.radius.password) }}',
+        },
+    ],
+    ids=["literal", "env file", "resource", "merge patch", "JSON patch", "chart"],
+)
+def test_guarantee_09_the_error_of_a_render_quotes_no_secret_value(
+    checkout: Checkout, files: Mapping[str, str]
+) -> None:
+    message = checkout.fail(
+        {f"app/{name}": text for name, text in files.items()}, HELM if "Chart.yaml" in files else KUSTOMIZE
+    )
+    assert not [part for part in ("violet", "4417", "amber", "9023") if part in message]

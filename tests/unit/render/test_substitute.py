@@ -37,3 +37,9 @@ def test_an_invalid_or_excessive_expression_fails_the_render(text: str) -> None:
     with pytest.raises(Refused) as caught:
         Substituter(VARIABLES, True, 10_000).substitute(text)
     assert caught.value.code is ErrorCode.RENDER_FAILED
+
+
+@pytest.mark.parametrize("line_break", ["\r\n", "\r", "\x85", "\u2028", "\u2029"])
+def test_no_line_break_in_a_value_starts_another_key(line_break: str) -> None:
+    substituter = Substituter({"CONTACT": f"desk{line_break}phone"}, is_strict=True, remaining=100)
+    assert substituter.substitute("contact: ${CONTACT}") == "contact: deskphone"
