@@ -612,6 +612,15 @@ spec:
                       type: object
                     maxItems: 20
                     type: array
+                  authoritySince:
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                    description: 'Changes above this commit need the authority of the device writes that they decide about.
+
+
+                      It is the first pinned root, or the last commit that a release without this rule accepted.'
                 required:
                 - revision
                 - policyDigest
@@ -11716,6 +11725,14 @@ spec:
                   allowUnconfirmedWrites:
                     description: The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster.
                     type: boolean
+                  siblingKeys:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 256
+                    type: array
+                    description: Top-level keys that Git gives to other objects of the device. This one leaves them instead
+                      of removing them.
                   needsSlot:
                     type: boolean
                     description: The device is not counted in the budgets, so the worker asks for a slot before it changes
@@ -12309,6 +12326,62 @@ spec:
                 required:
                 - name
                 - deploymentName
+                type: object
+              grants:
+                description: Which configs may write. Omitted if neither the controller nor a config in apply mode comes from
+                  a Sync.
+                properties:
+                  generation:
+                    description: Generation of the NetworkController that the decisions apply to.
+                    maximum: 9007199254740992
+                    minimum: 0
+                    type: integer
+                  configs:
+                    description: One entry for each config in apply mode.
+                    items:
+                      description: The manager's decision on whether one config in apply mode may write.
+                      properties:
+                        name:
+                          description: Name of the NetworkControllerConfig.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                        state:
+                          description: '`Waiting` means that the cluster differs from Git, and `Denied` that Git does not
+                            declare the write.'
+                          enum:
+                          - Granted
+                          - Waiting
+                          - Denied
+                          type: string
+                        message:
+                          description: Why the config may not write.
+                          maxLength: 1000
+                          type: string
+                        specDigest:
+                          maxLength: 71
+                          minLength: 71
+                          pattern: ^sha256:[0-9a-f]{64}$
+                          type: string
+                          description: Digest of the last spec that equaled the one in Git.
+                        sourceDigest:
+                          maxLength: 71
+                          minLength: 71
+                          pattern: ^sha256:[0-9a-f]{64}$
+                          type: string
+                          description: Digest of the text that Git declares in the source ConfigMap.
+                      required:
+                      - name
+                      - state
+                      type: object
+                    maxItems: 1024
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                required:
+                - generation
                 type: object
               conditions:
                 description: Ready, EndpointUnique, AdapterAvailable, WorkerAvailable, Authenticated and APICompatible.

@@ -15,6 +15,7 @@ from gitops_ctl.managed_topology.caches import TopologyCaches
 from gitops_ctl.managed_topology.devices.plan.maintenance import is_open
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.trust.attribution.declared import OwnedObject, parse_owner
+from gitops_ctl.trust.authority.needs import digest_device_access
 
 
 class _Device(NamedTuple):
@@ -68,5 +69,6 @@ class TopologyInventory:
             labels=get_str_map(obj, "metadata", "labels"),
             is_upgrading="topologyLock" in status or is_open(get_object(status, "maintenanceSession")),
             allows_unconfirmed_writes=get_bool(obj, "spec", "allowUnconfirmedWrites"),
+            access=digest_device_access(obj),
         )
         return _Device(entry.value.structure_key, state, OwnedObject(entry.uid, parse_owner(obj)))

@@ -138,7 +138,8 @@ class RenderJobs:
                 result = self._accepted.render(sync, revision, parent=parent, remotes=remotes)
             else:
                 result = self._accepted.render_earlier(sync, revision, remotes=remotes)
-            guard = RenderGuard(result.find_denial, result.plain_names, sync.spec.on_document_error == "HoldUnit")
+            holds_all = sync.spec.on_document_error == "HoldUnit"
+            guard = RenderGuard(result.find_denial, result.plain_names, holds_all, result.unauthorized)
             return RenderedSet(self._validator.validate(result.documents), guard)
 
     def _read_login(self, sync: Sync, secret: SecretRef | None, _host: str) -> Login:

@@ -40,6 +40,7 @@ class RevisionReader:
             store.trees = self._trees
             tree = revision.tree or store.links(revision.commit).tree
             result = load_set(store, tree=tree, path=path, cache=self._cache)
+        result = revision.provenance.authority.screen(result)
         own = check_own_source(result, own=revision.source)
         return replace(result, problems=sort_diagnostics([*result.problems, *own])) if own else result
 

@@ -39,7 +39,7 @@ def find_draft_refusal(
     base = request.accepted or request.root.commit
     policy = load_policy(checkout.read_policy(base, request.policy_path), path=request.policy_path)
     try:
-        signer = _find_local_signer(checkout, policy)
+        signer = find_local_signer(checkout, policy)
     except CommitRefused as error:
         return error
     if signer is None:
@@ -58,7 +58,7 @@ def find_draft_refusal(
     return report.refused
 
 
-def _find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
+def find_local_signer(checkout: Checkout, policy: TrustPolicy) -> Signer | None:
     """Return the policy's entry for the key that Git signs with, or None if that cannot be told.
 
     Raises:

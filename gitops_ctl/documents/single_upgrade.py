@@ -1,6 +1,6 @@
 """Reads an IOSXESoftwareUpgrade in Git as the rollout for its one device.
 
-The loader converts it, so the trust policy, consents and Syncs see only a rollout, and no other path leads to a reload.
+The loader converts it, so verbs, consents and Syncs see only a rollout, and no other path leads to a reload.
 Verdicts on old commits depend on the conversion, so the result for a given document must never change.
 
 It drops only the two deprecated fields. Approvals and controls keep their pointers, so commands and pull requests can
@@ -19,6 +19,7 @@ from gitops_ctl.documents.pointer import format_pointer
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 UPGRADE: Final = GroupKind(OPS_GROUP, "IOSXESoftwareUpgrade")
+ROLLOUT: Final = GroupKind(OPS_GROUP, "IOSXESoftwareRollout")
 
 _CONVERTED: Final = ("deviceRef", "imageSource")
 _DEPRECATED: Final = ("resumePolicy", "maxRetries")

@@ -8,7 +8,7 @@ from typing import Final
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config import CONSENT_ANNOTATION_BY_TYPE
 from gitops_ctl.api.cisco.iosxe_config_status import GrantedConsent
-from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, CISCO_GROUP, CONFIG_GROUP
+from gitops_ctl.api.names import ANNOTATION_ALLOW_HALTED_CHANGE, ANNOTATION_APPLY, CISCO_GROUP, CONFIG_GROUP
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_bool, get_object, get_objects, get_str
@@ -19,6 +19,7 @@ from gitops_ctl.iosxe.model import HALTED_CHANGE, Declaration
 from gitops_ctl.trust.attribution import declared as attribution
 from gitops_ctl.trust.attribution.declared import DeclarationReader, OwnedObject, get_hold_message
 from gitops_ctl.trust.attribution.restored import predates_restore
+from gitops_ctl.trust.authority.needs import digest_device_access
 from gitops_ctl.trust.provenance import Provenance
 
 _SPEC: Final = "/spec"
@@ -114,6 +115,15 @@ class ConfigAuthorizer:
         return known[1]
 
 
+def _list_device_access(config: Document, provenance: Provenance) -> frozenset[str]:
+    """A held document, or one that is applied at most once, does not say what the cluster must have."""
+    devices = provenance.authority.writes.list_devices(config)
+    modes = {get_str(device.tree, "metadata", "annotations", ANNOTATION_APPLY) for device in devices}
+    if modes & {"Ignore", "IfNotPresent"} or any(device.place in provenance.authority.held for device in devices):
+        return frozenset()
+    return frozenset(digest_device_access(device.tree) for device in devices)
+
+
 def _describe_document(document: Document, provenance: Provenance) -> Declaration:
     introduced = provenance.get(document.place, _SPEC)
     consents: list[GrantedConsent] = []
@@ -136,6 +146,9 @@ def _describe_document(document: Document, provenance: Provenance) -> Declaratio
         # The operator vouched for the pinned root, so its content needs no signer.
         commit=introduced.commit if introduced is not None else provenance.root or None,
         signer=introduced.person if introduced is not None else "",
+        device=get_str(document.tree, "spec", "deviceRef", "name"),
+        device_access=_list_device_access(document, provenance),
+        drift_policy=get_str(document.tree, "spec", "driftPolicy", default="report"),
         keys=frozenset(get_object(document.tree, "spec", "source", "inline")),
         secrets=tuple(sorted({get_str(ref, "name") for ref in get_objects(document.tree, "spec", "secretRefs")})),
         consents=tuple(consents),

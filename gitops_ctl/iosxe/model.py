@@ -32,6 +32,7 @@ class GrantReason(enum.StrEnum):
     CONFLICT = "Conflict"
     DEVICE_NOT_FOUND = "DeviceNotFound"
     DEVICE_NOT_MANAGED = "DeviceNotManaged"
+    DEVICE_DIFFERS = "DeviceDiffers"
     DEVICE_BLOCKED = "DeviceBlocked"
     UPGRADE_IN_PROGRESS = "UpgradeInProgress"
     NOT_STARTED = "NotStarted"
@@ -123,9 +124,10 @@ class Declaration:
         is_outdated: the problem is only that the live spec differs from the one in Git.
         file: the document's file; empty if no accepted revision declares the object.
         commit, signer: introduced the declared spec.
-        keys, secrets: of the declared spec.
         allowed_halt: digest in a signed consent to write this object: of a halt, or of the plan after a restore.
         predates_restore: the installation of a restored backup may have written this spec.
+        device, drift_policy, keys, secrets: of the declared spec.
+        device_access: the `access` of each CiscoDevice in Git that may be its device; empty if Git does not decide.
         void_consents: consent type, or HALTED_CHANGE, to the reason why the one in Git does not count.
     """
 
@@ -134,6 +136,9 @@ class Declaration:
     file: str = ""
     commit: str | None = None
     signer: str = ""
+    device: str = ""
+    device_access: frozenset[str] = frozenset()
+    drift_policy: str = ""
     keys: frozenset[str] = frozenset()
     secrets: tuple[str, ...] = ()
     consents: tuple[GrantedConsent, ...] = ()
@@ -149,8 +154,10 @@ class DeviceState:
     Attributes:
         is_upgrading: a software rollout holds the device.
         allows_unconfirmed_writes: the device opts in to writes without a confirmed commit.
+        access: the digest of its identity, address and credential references.
     """
 
     labels: Mapping[str, str] = field(default_factory=dict)
     is_upgrading: bool = False
     allows_unconfirmed_writes: bool = False
+    access: str = ""

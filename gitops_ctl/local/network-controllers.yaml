@@ -387,6 +387,9 @@ metadata:
   name: gitops-ctl-controller-writes
 spec:
   failurePolicy: Fail
+  paramKind:
+    apiVersion: v1
+    kind: ConfigMap
   matchConstraints:
     resourceRules:
     - apiGroups:
@@ -399,8 +402,9 @@ spec:
       resources:
       - networkcontrollerconfigs
   matchConditions:
-  - name: the-spec-changes
-    expression: oldObject == null || object.spec != oldObject.spec
+  - name: the-spec-changes-or-leaves-its-sync
+    expression: "oldObject == null || object.spec != oldObject.spec || (has(oldObject.metadata.annotations) && 'gitops-ctl.dev/owner-id'
+      in oldObject.metadata.annotations &&\n !(has(object.metadata.annotations) && 'gitops-ctl.dev/owner-id' in object.metadata.annotations))"
   variables:
   - name: rights
     expression: authorizer.group('config.cisco.vk').resource('networkcontrollerconfigs').namespace(request.namespace).name(request.name)
@@ -414,6 +418,13 @@ spec:
     messageExpression: '''a Delete policy removes entries from the controller; '' + request.userInfo.username + '' has no
       verb prune on networkcontrollerconfigs.config.cisco.vk'''
     message: a Delete policy needs the verb prune
+    reason: Forbidden
+  - expression: "object.spec.mode != 'apply' || (has(object.metadata.annotations) && 'gitops-ctl.dev/owner-id' in object.metadata.annotations)
+      || (has(params.data) && ['syncAccounts', 'tenantAccounts', 'inheritedAccounts'].exists(list,\n  list in params.data
+      && request.userInfo.username in params.data[list].split('\\n'))) ||\nauthorizer.group('cisco.vk').resource('networkcontrollers').namespace(request.namespace).check('create').allowed()"
+    messageExpression: '''apply mode follows signed Git, so commit the config; without a commit, '' + request.userInfo.username
+      + '' also needs the verb create on networkcontrollers.cisco.vk'''
+    message: apply mode follows signed Git
     reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -469,5 +480,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
 spec:
   policyName: gitops-ctl-controller-writes
+  paramRef:
+    name: gitops-ctl-admission
+    namespace: gitops-ctl-system
+    parameterNotFoundAction: Deny
   validationActions:
   - Deny

@@ -1,14 +1,17 @@
 """Trim live objects for the manager's informers."""
 
+from dataclasses import astuple
+
 from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
+from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef, NetworkControllerConfigSpec
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition
 from gitops_ctl.api.summary import summarize
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_list, get_object, get_objects, get_str
-from gitops_ctl.network.model import ConfigState
+from gitops_ctl.network.model import ConfigState, digest_spec
 from gitops_ctl.network.names import ANNOTATION_CONTROLLER_NAME
+from gitops_ctl.trust.attribution.declared import parse_owner
 
 
 def trim_controller(obj: JsonObject) -> JsonObject:
@@ -17,11 +20,16 @@ def trim_controller(obj: JsonObject) -> JsonObject:
     return {**obj, "metadata": metadata}
 
 
-def trim_config(obj: JsonObject) -> ConfigState:
-    """Reduce a NetworkControllerConfig to the fields that can affect its controller's worker."""
+def trim_config(obj: JsonObject, previous: ConfigState | None = None) -> ConfigState:
+    """Reduce a NetworkControllerConfig to the fields that can affect its controller's worker.
+
+    `previous`, its last entry, saves digesting the spec again when only the status changed.
+    """
+    uid, generation = get_str(obj, "metadata", "uid"), get_int(obj, "metadata", "generation")
+    known = previous.spec_digest if previous and (previous.uid, previous.generation) == (uid, generation) else ""
     applies = get_str(obj, "spec", "mode") == "apply"
     cleanup = get_condition(get_object(obj, "status"), ConfigCondition.REMOTE_CLEANUP) or EMPTY
-    is_current = get_int(cleanup, "observedGeneration") == get_int(obj, "metadata", "generation")
+    is_current = get_int(cleanup, "observedGeneration") == generation
     return ConfigState(
         name=get_str(obj, "metadata", "name"),
         controller=get_str(obj, "spec", "controllerRef", "name"),
@@ -31,6 +39,10 @@ def trim_config(obj: JsonObject) -> ConfigState:
         wants_cleanup=applies and get_str(obj, "spec", "deletionPolicy") == "Delete",
         is_deleting=bool(get_str(obj, "metadata", "deletionTimestamp")),
         is_cleaned_up=is_current and get_str(cleanup, "status") == "True",
+        uid=uid,
+        owner=astuple(owner) if (owner := parse_owner(obj)) else (),
+        spec_digest=known or digest_spec(NetworkControllerConfigSpec, obj) if applies else "",
+        generation=generation,
         summary=summarize(obj),
     )
 

@@ -1,7 +1,7 @@
 """Controller that runs one worker for each NetworkController.
 
 A controller is enqueued when its spec or metadata changes, when that of another with its endpoint does, and when one of
-its configs or worker objects changes. Status writes of workers enqueue nothing. While a CRD is not installed, the
+its configs or worker objects changes, or a source accepts a revision. Status writes of workers enqueue nothing. While a CRD is not installed, the
 informers keep retrying and nothing else happens.
 """
 
@@ -45,7 +45,7 @@ class NetworkControllerManager(ManagedController):
         configs: Informer[ConfigState] = Informer(
             client,
             resources.NETWORK_CONTROLLER_CONFIG,
-            trim=trim_config,
+            trim=self._trim_config,
             namespace=namespace,
             timing=timing,
             page_size=_CONFIG_PAGE_SIZE,
@@ -65,6 +65,15 @@ class NetworkControllerManager(ManagedController):
             )
             builder.watches(objects, self._on_worker_object_change)
         super().__init__(builder.build(NetworkReconciler(deps, self._controllers, configs).reconcile))
+        deps.revisions.subscribe(self._on_revision_change)
+
+    def _trim_config(self, obj: JsonObject) -> ConfigState:
+        return trim_config(obj, self.configs.cache.get(NamespacedName.from_object(obj)))
+
+    def _on_revision_change(self, _source: NamespacedName) -> None:
+        for key, config in self.configs.cache.items():
+            if config.applies:
+                self.queue.add(NamespacedName(key.namespace, config.controller))
 
     def _on_controller_change(self, change: CacheChange[JsonObject]) -> None:
         old, new = change.values
@@ -90,4 +99,4 @@ class NetworkControllerManager(ManagedController):
 def _get_inputs(obj: JsonObject | None) -> list[JsonValue]:
     """Return what a reconcile depends on. A deletion also raises the generation."""
     metadata = get_object(obj or {}, "metadata")
-    return [metadata.get(name) for name in ("uid", "generation", "finalizers")]
+    return [metadata.get(name) for name in ("uid", "generation", "finalizers", "annotations")]

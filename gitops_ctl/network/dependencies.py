@@ -7,6 +7,8 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.network.adapters.descriptor import Descriptor
 from gitops_ctl.network.options import NetworkOptions
+from gitops_ctl.trust.attribution.declared import ReadDocuments
+from gitops_ctl.trust.provenance import AcceptedRevisions
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -15,6 +17,7 @@ class NetworkDependencies:
 
     Attributes:
         descriptors: of the adapters of this build, by type.
+        read: loads the documents of an accepted revision.
         require_crds: raises unless the cluster has both CRDs with every field of this release.
         namespace: only objects of this namespace are watched; empty for all.
     """
@@ -22,6 +25,8 @@ class NetworkDependencies:
     client: KubeClient
     descriptors: Mapping[str, Descriptor]
     options: NetworkOptions
+    revisions: AcceptedRevisions
+    read: ReadDocuments
     emit: Emit
     require_crds: Callable[[], Awaitable[None]]
     namespace: str = ""

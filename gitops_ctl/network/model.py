@@ -5,10 +5,11 @@ from dataclasses import dataclass, field
 from typing import Literal, TypeAlias
 from urllib.parse import urlsplit
 
-from gitops_ctl.api.base import parse
+from gitops_ctl.api.base import Model, parse
 from gitops_ctl.api.cisco.network_controller import NetworkControllerSpec
 from gitops_ctl.api.cisco.network_controller_config import IntentSecretRef
 from gitops_ctl.api.summary import NO_SUMMARY, ObjectSummary
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_str
@@ -52,6 +53,8 @@ class ConfigState:
         applies: it is in apply mode.
         wants_cleanup: it is in apply mode with `deletionPolicy: Delete`.
         is_cleaned_up: the worker reported `RemoteCleanup=True` for the current generation.
+        owner: the cluster, namespace, source and Sync in its owner annotation; empty without one.
+        spec_digest: in apply mode, the result of `digest_spec` for the spec of `generation`.
     """
 
     name: str
@@ -62,6 +65,10 @@ class ConfigState:
     wants_cleanup: bool = False
     is_deleting: bool = False
     is_cleaned_up: bool = False
+    uid: str = ""
+    owner: tuple[str, ...] = ()
+    spec_digest: str = ""
+    generation: int = field(default=0, compare=False)
     summary: ObjectSummary = field(default=NO_SUMMARY, compare=False)
 
 
@@ -87,6 +94,14 @@ class WorkerAction:
     verb: Literal["create", "replace", "delete"]
     target: WorkerObject
     body: JsonObject
+
+
+def digest_spec(model: type[Model], obj: JsonObject) -> str:
+    """Return the digest of an object's spec with defaults filled in, or an empty string for an invalid spec."""
+    try:
+        return digest(parse(model, get_object(obj, "spec")).to_dict())
+    except Refused:
+        return ""
 
 
 def parse_controller_spec(obj: JsonObject) -> NetworkControllerSpec:

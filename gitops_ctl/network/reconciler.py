@@ -5,9 +5,10 @@ It never reads a Secret, contacts a controller or writes the status of a Network
 
 from collections.abc import Sequence
 from contextlib import suppress
+from dataclasses import replace
 from typing import Final
 
-from gitops_ctl.api.cisco.network_controller import PROTECTION_FINALIZER, ControllerReason
+from gitops_ctl.api.cisco.network_controller import PROTECTION_FINALIZER, ConfigGrants, ControllerReason
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.errors import BlockedError, Conflict, NotFound, Refused
@@ -15,6 +16,7 @@ from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_str
 from gitops_ctl.kube.resources import DEPLOYMENT, NETWORK_CONTROLLER, NETWORK_CONTROLLER_CONFIG, Resource
 from gitops_ctl.kube.runtime.informer import Informer
+from gitops_ctl.network.authorization import ConfigGranter
 from gitops_ctl.network.dependencies import NetworkDependencies
 from gitops_ctl.network.model import ConfigState, ControllerIdentity, LiveObjects, WorkerAction
 from gitops_ctl.network.names import FIELD_MANAGER
@@ -24,6 +26,7 @@ from gitops_ctl.network.plan.manifests import build_manifests, list_worker_objec
 from gitops_ctl.network.plan.projection import MAX_PROJECTIONS
 from gitops_ctl.network.plan.workers import WorkerPlan, plan_quiesce, plan_worker
 from gitops_ctl.network.status import build_status, describe_collision
+from gitops_ctl.trust.attribution.declared import DeclarationReader
 
 _WAITING_S: Final = 2.0
 _BLOCKED_S: Final = 30.0
@@ -38,6 +41,9 @@ class NetworkReconciler:
         self._deps = deps
         self._controllers = controllers
         self._configs = configs
+        self._granter = ConfigGranter(
+            deps.client, DeclarationReader(deps.client, revisions=deps.revisions, read=deps.read)
+        )
         self._are_crds_checked = False
 
     async def reconcile(self, key: NamespacedName) -> float | None:
@@ -85,7 +91,11 @@ class NetworkReconciler:
     async def _reconcile_worker(self, controller: JsonObject, configs: Sequence[ConfigState]) -> float | None:
         owner, *losers = rank_claimants(controller, self._list_controllers(controller))
         decision = decide_worker(controller, owner=owner, configs=configs, descriptors=self._deps.descriptors)
-        await self._update_cleanup_finalizers(get_str(controller, "metadata", "namespace"), configs, decision)
+        grants = await self._granter.decide(controller, configs)
+        namespace = get_str(controller, "metadata", "namespace")
+        await self._update_cleanup_finalizers(
+            namespace, [_drop_denied_cleanup(item, grants) for item in configs], decision
+        )
         try:
             if isinstance(decision, Refusal):
                 plan = await self._quiesce(controller)
@@ -97,15 +107,15 @@ class NetworkReconciler:
             if not isinstance(error, Conflict):
                 message = f"cannot write the worker's objects: {error.message}"
                 await self._write_status(
-                    controller, Refusal(ControllerReason.WORKER_UNAVAILABLE, message), WorkerPlan()
+                    controller, Refusal(ControllerReason.WORKER_UNAVAILABLE, message), WorkerPlan(), grants
                 )
             raise
-        await self._write_status(controller, decision, plan)
+        await self._write_status(controller, decision, plan, grants)
         if plan.is_waiting:
             return _WAITING_S
-        # A foreign object is not watched.
+        # Foreign objects, Syncs and their inventories are not watched.
         is_loser = isinstance(decision, Refusal) and decision.reason is ControllerReason.DUPLICATE_ENDPOINT
-        return _BLOCKED_S if is_loser or plan.collision is not None else None
+        return _BLOCKED_S if is_loser or plan.collision is not None or (grants and grants.configs) else None
 
     def _list_controllers(self, controller: JsonObject) -> list[JsonObject]:
         """Return all controllers with this version of one, which the cache may have dropped during a write."""
@@ -166,7 +176,7 @@ class NetworkReconciler:
             key = NamespacedName(namespace, config.name)
             entry = self._configs.cache.get_entry(key)
             is_right = (CLEANUP_FINALIZER in config.finalizers) == needs_cleanup_finalizer(config, decision)
-            if is_right or entry is None or entry.value != config:
+            if is_right or entry is None or replace(entry.value, wants_cleanup=config.wants_cleanup) != config:
                 continue  # a changed config has enqueued this key again
             with suppress(NotFound):
                 toggled = _toggle(config.finalizers, CLEANUP_FINALIZER)
@@ -178,10 +188,16 @@ class NetworkReconciler:
         patch: JsonObject = {"metadata": {"resourceVersion": version, "finalizers": list(finalizers)}}
         return await self._deps.client.patch_merge(resource.path(*key), patch, manager=FIELD_MANAGER)
 
-    async def _write_status(self, controller: JsonObject, decision: Admission | Refusal, plan: WorkerPlan) -> None:
+    async def _write_status(
+        self,
+        controller: JsonObject,
+        decision: Admission | Refusal,
+        plan: WorkerPlan,
+        grants: ConfigGrants | None = None,
+    ) -> None:
         """Replace the status at the version that was read, because the worker writes the same list of conditions."""
         client = self._deps.client
-        status = build_status(controller, decision, plan, now=client.clock.wall())
+        status = build_status(controller, decision, plan, now=client.clock.wall(), grants=grants)
         if status != get_object(controller, "status"):
             path = NETWORK_CONTROLLER.path(*NamespacedName.from_object(controller))
             await client.replace(path, {**controller, "status": status}, manager=FIELD_MANAGER, subresource="status")
@@ -205,6 +221,12 @@ class NetworkReconciler:
                 )
                 config: JsonObject = {"apiVersion": gvk.api_version, "kind": gvk.kind, "metadata": metadata}
                 emit(config, "Warning", "IntentSecretProjectionSkipped", note)
+
+
+def _drop_denied_cleanup(config: ConfigState, grants: ConfigGrants | None) -> ConfigState:
+    """A deletion that Git does not declare removes nothing from the controller, so the object need not wait."""
+    grant = grants.find(config.name) if grants is not None and config.is_deleting else None
+    return replace(config, wants_cleanup=False) if grant is not None and grant.state == "Denied" else config
 
 
 def _toggle(finalizers: Sequence[str], name: str) -> list[str]:

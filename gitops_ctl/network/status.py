@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import Final
 
-from gitops_ctl.api.cisco.network_controller import ControllerCondition, ControllerPhase, ControllerReason
+from gitops_ctl.api.cisco.network_controller import ConfigGrants, ControllerCondition, ControllerPhase, ControllerReason
 from gitops_ctl.core.conditions import Condition, get_condition, merge_conditions
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_int, get_object, get_objects, get_str
 from gitops_ctl.network.adapters.descriptor import Descriptor
@@ -44,7 +44,12 @@ class _Verdict:
 
 
 def build_status(
-    controller: JsonObject, decision: Admission | Refusal, plan: WorkerPlan, *, now: datetime
+    controller: JsonObject,
+    decision: Admission | Refusal,
+    plan: WorkerPlan,
+    *,
+    now: datetime,
+    grants: ConfigGrants | None = None,
 ) -> JsonObject:
     """Return the whole status. It equals the stored one if nothing changed."""
     previous, generation = get_object(controller, "status"), get_int(controller, "metadata", "generation")
@@ -60,7 +65,8 @@ def build_status(
         for item in get_objects(previous, "conditions")
         if get_str(item, "type") in by_type or get_str(item, "type") not in replaced
     ]
-    kept = {name: value for name, value in previous.items() if name not in ("worker", "netAsCode")}
+    kept = {name: value for name, value in previous.items() if name not in ("worker", "netAsCode", "grants")}
+    kept |= {"grants": grants.to_dict()} if grants is not None else {}
     summary = {"phase": verdict.phase, "observedGeneration": generation} if verdict.phase else {}
     return {**kept, **verdict.fields, **summary, "conditions": [*conditions, *by_type.values()]}
 

@@ -1,7 +1,7 @@
 """Render a Sync from an accepted revision, and gather the evidence for who may change its objects (ADR 27)."""
 
 import stat
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field
 from functools import partial
@@ -14,7 +14,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import GroupKind, NamespacedName
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.documents.check.sync_paths import SYNC
-from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.files.renderers import is_renderer_file
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, LoadLimits
@@ -29,6 +29,7 @@ from gitops_ctl.render.trees import GitTree
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.attribution.input_audit import InputAudit, InputHistory
 from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
+from gitops_ctl.trust.authority.audit import AuthorityAudit
 from gitops_ctl.trust.provenance import AcceptedRevision
 
 StoreOpener = Callable[[AcceptedRevision], AbstractContextManager[ObjectStore]]
@@ -43,12 +44,14 @@ class AuditedRender:
         inputs: the audit of the files.
         declarations: an audit for each document that has the Sync's settings. One that passes is enough.
         plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart.
+        unauthorized: by kind and name, why an object that decides about a write to a device may not change.
     """
 
     documents: DocumentSet
     inputs: InputAudit | None = None
     declarations: Sequence[InputAudit] = ()
     plain_names: Collection[tuple[GroupKind, str]] | None = None
+    unauthorized: Mapping[tuple[GroupKind, str], str] = field(default_factory=dict)
 
     def find_denial(self, kind: GroupKind, verb: str, is_plain: bool) -> str:
         """Return why an object may not get this verb, or an empty string."""
@@ -94,6 +97,7 @@ class AcceptedRenderer:
             with self._get_state(revision).lock:
                 reader = self._open_history(store, revision)
                 inputs = InputAudit(list(_read_inputs(reader, rendered.inputs)), homes or ["."], reader.policy)
+                unauthorized = dict(_list_unauthorized(sync, revision, rendered.documents, reader, inputs.inputs))
             is_chart = sync.spec.render is not None and sync.spec.render.helm is not None
             documents = (item for file in files for item in self._load(store, file.path, file.id))
             names = None if is_chart else {(item.id.group_kind, item.id.name) for item in documents}
@@ -101,7 +105,7 @@ class AcceptedRenderer:
             self._audit_declaration(item, declared_in, homes if declared_in is revision else [item.document.file])
             for item in declarations
         ]
-        return AuditedRender(rendered.documents, inputs, audits, names)
+        return AuditedRender(rendered.documents, inputs, audits, names, unauthorized)
 
     def render_earlier(self, sync: Sync, revision: AcceptedRevision, *, remotes: RemoteStore) -> AuditedRender:
         """Render an earlier commit, only to learn what was applied from it."""
@@ -187,6 +191,21 @@ class AcceptedRenderer:
         if request is None:
             raise Refused("the revision has no verified history", code=ErrorCode.RENDER_NOT_AUTHORIZED)
         return self._get_state(revision).history.open(store, request=request, commit=revision.commit)
+
+
+def _list_unauthorized(
+    sync: Sync,
+    revision: AcceptedRevision,
+    documents: DocumentSet,
+    reader: InputHistoryReader,
+    inputs: Sequence[InputHistory],
+) -> Iterator[tuple[tuple[GroupKind, str], str]]:
+    """The content of a plain document has been audited with its revision, so only what selects it counts."""
+    audit = AuthorityAudit(revision.provenance.authority.writes, lambda: reader)
+    for document in documents.documents:
+        relevant = (history for history in inputs if history.is_list or is_rendered_file(document.file))
+        if denial := audit.find_rendered_denial(document, relevant, namespace=sync.spec.target_namespace or ""):
+            yield (document.id.group_kind, document.id.name), denial
 
 
 def _may_have_sync(store: ObjectStore, file: FileEntry) -> bool:

@@ -71,6 +71,7 @@ def build_range_request(
         accepted_tag=accepted.tag or None if accepted else None,
         reviews=stored,
         stored_reviews=frozenset(stored),
+        authority_since=accepted.authority_since or accepted.revision if accepted else None,
     )
 
 
@@ -192,6 +193,7 @@ def _build_acceptance(
         at=request.now.replace(microsecond=0),
         reviews=reviews,
         policy_path=policy_path,
+        authority_since=request.authority_since or request.root.commit,
         recoveries=tuple(dict.fromkeys((*(before.recoveries if before else ()), *verdict.recoveries)))[
             -_MAX_RECOVERIES:
         ],

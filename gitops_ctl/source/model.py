@@ -26,6 +26,7 @@ class Acceptance:
         used_pin: the last pin that had its one chance to rewind the revision; empty if it is `root`.
         policy_path: the policy path under which it was accepted.
         recoveries: the newest recoveries, oldest first. No verdict depends on this record.
+        authority_since: the commit above which authority is audited; empty in the record of an earlier release.
     """
 
     revision: str
@@ -39,6 +40,7 @@ class Acceptance:
     used_pin: str = ""
     policy_path: str = POLICY_PATH
     recoveries: tuple[RecoveryRecord, ...] = ()
+    authority_since: str = ""
 
 
 @dataclass(frozen=True, slots=True)

@@ -46,6 +46,7 @@ def parse_acceptance(status: GitSourceStatus) -> Acceptance | None:
         used_pin=accepted.used_pin or "",
         policy_path=accepted.policy_path or POLICY_PATH,
         recoveries=tuple(RecoveryRecord(**entry.model_dump(by_alias=False)) for entry in accepted.recoveries),
+        authority_since=accepted.authority_since or "",
     )
 
 

@@ -74,6 +74,8 @@ def _acceptance_to_json(accepted: Acceptance) -> dict[str, JsonValue]:
         entry["usedPin"] = accepted.used_pin
     if accepted.policy_path != POLICY_PATH:
         entry["policyPath"] = accepted.policy_path
+    if accepted.authority_since:
+        entry["authoritySince"] = accepted.authority_since
     if accepted.reviews:
         entry["reviewEvidence"] = list(accepted.reviews)
     if accepted.recoveries:

@@ -7,6 +7,7 @@ the caller runs one reconcile per source at a time.
 from collections import UserDict
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 
 from gitops_ctl.api.names import ANNOTATION_NAC_SOURCE
@@ -16,6 +17,8 @@ from gitops_ctl.git.clones.layout import has_missing_pack
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import TreeLimits
 from gitops_ctl.trust.attribution.build import build_provenance
+from gitops_ctl.trust.attribution.input_history import InputHistoryCache
+from gitops_ctl.trust.authority.revision import open_audit
 from gitops_ctl.trust.chain import RangeRequest, RangeVerdict, RefusedCommit, VerdictCache, judge_range
 from gitops_ctl.trust.provenance import Provenance
 from gitops_ctl.trust.verdict import CommitRefused
@@ -50,6 +53,10 @@ class SourceCaches:
     needed: frozenset[str] = frozenset()
     """The merges whose evidence it rests on."""
     has_resolved_files: bool = False
+    history: InputHistoryCache = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.history = InputHistoryCache(self.verdicts)
 
 
 class _RecordingEvidence(UserDict[str, ReviewEvidence]):
@@ -134,11 +141,16 @@ def _get_provenance(
         document_set = load_set(store, tree=tree, cache=caches.documents, tree_limits=limits)
         documents = (*document_set.documents, *document_set.duplicates, *document_set.unrendered)
         evidence = _RecordingEvidence(request.reviews)
+        recording = replace(request, reviews=evidence)
         provenance = build_provenance(
-            store, request=replace(request, reviews=evidence), commit=commit, documents=documents, cache=caches.verdicts
+            store, request=recording, commit=commit, documents=documents, cache=caches.verdicts
+        )
+        history = partial(caches.history.open, store, request=recording, commit=commit)
+        audit = open_audit(
+            store, document_set, cache=caches.documents, policy_path=request.policy_path, open_history=history
         )
         caches.provenance, caches.needed = (
-            (root, commit, replace(provenance, request=request)),
+            (root, commit, replace(provenance, request=request, authority=audit.audit())),
             frozenset(evidence.used),
         )
         caches.has_resolved_files = any(

@@ -185,11 +185,13 @@ class RenderGuard:
         find_denial: returns why a kind may not get a verb, or an empty string. The flag means a plain document.
         plain_names: the kind and name of each document under `spec.path`; None if the Sync renders a chart.
         holds_all: one held object holds all (`onDocumentError: HoldUnit`).
+        unauthorized: by kind and name, why an object that decides about a write to a device may not change.
     """
 
     find_denial: Callable[[GroupKind, str, bool], str]
     plain_names: Collection[tuple[GroupKind, str]] | None = None
     holds_all: bool = False
+    unauthorized: Mapping[tuple[GroupKind, str], str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

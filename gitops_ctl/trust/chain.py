@@ -19,6 +19,7 @@ The module uses neither the clock nor the network. A call must run on the thread
 
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 from gitops_ctl.core.canonical import digest_lines
 from gitops_ctl.core.codes import ErrorCode
@@ -65,7 +66,7 @@ __all__ = [
 ]
 
 VERIFIER_VERSION = "8"
-"""Increment this for any change that can alter a verdict. Accepted ranges are then re-verified."""
+"""Increment this for any change that can alter the verdict on an accepted commit. Accepted ranges are then re-verified."""
 
 _VERSION_BEFORE_RECOVERIES = "7"
 """What it accepted is verified again only if the history declares a recovery."""
@@ -292,7 +293,7 @@ class _RangeVerification:
     def _reverify(self, policy: TrustPolicy) -> None:
         assert self._accepted is not None
         root = self._request.root.commit
-        scope = self._build_scope(revoked=policy.revoked)
+        scope = replace(self._build_scope(revoked=policy.revoked), is_accepted=True)
         cache_key = _compute_cache_key(scope)
         start = self._cache.passed.get((cache_key, root)) or root
         if start not in self._graph.mainline or self._graph.mainline[start] > self._graph.mainline[self._accepted]:

@@ -15,6 +15,7 @@ from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.documents.loader import DocumentKey
+from gitops_ctl.trust.authority.screen import Authority
 
 if TYPE_CHECKING:
     # `check` imports this module, and must not load the cryptography that comes with the other.
@@ -53,6 +54,7 @@ class Provenance:
         lost: the keys of `void` whose introducer's key or commit is no longer trusted.
         root: the pinned root.
         request: the request under which the revision was accepted, for later queries of its history.
+        authority: which of the documents that decide about writes to devices count.
     """
 
     fields: Mapping[tuple[DocumentKey, str], FieldOrigin] = field(default_factory=dict)
@@ -60,6 +62,7 @@ class Provenance:
     lost: frozenset[tuple[DocumentKey, str]] = frozenset()
     root: str = field(default="", compare=False)
     request: "RangeRequest | None" = field(default=None, compare=False, repr=False)
+    authority: Authority = field(default_factory=Authority)
 
     def get(self, key: DocumentKey, pointer: str) -> FieldOrigin | None:
         """Return the origin of the value at a JSON pointer, or None if it authorizes nothing."""

@@ -36,6 +36,7 @@ class RangeRequest:
         accepted_tag: the tag object that was accepted with `accepted`.
         reviews: the forge's review evidence, by merge commit.
         stored_reviews: the merges whose evidence was stored by an earlier acceptance.
+        authority_since: only the commits above this one are audited for authority (ADR 47). None means the root.
     """
 
     url: str
@@ -57,6 +58,7 @@ class RangeRequest:
     reviews: Mapping[str, ReviewEvidence] = field(default_factory=dict)
     stored_reviews: frozenset[str] = frozenset()
     accepted_policy_path: str | None = None
+    authority_since: str | None = None
 
     @property
     def follows_tag(self) -> bool:

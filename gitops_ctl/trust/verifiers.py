@@ -1,19 +1,24 @@
 """Build the commit verifier and its scope for a range."""
 
 from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
 from typing import Protocol
 
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.documents.single_upgrade import UPGRADE
 from gitops_ctl.git.history import list_commits_between
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.changes.classify import BlobDocuments
 from gitops_ctl.trust.changes.fast_path import FastPath
+from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
 from gitops_ctl.trust.policy.model import Revocation, TrustPolicy
 from gitops_ctl.trust.ranges import RangeRequest
+from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.first_seen_lookup import FirstSeenLookup
-from gitops_ctl.trust.verify.merge_graph import MergeGraph
+from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
 from gitops_ctl.trust.verify.scope import VerificationScope
 
 
@@ -22,6 +27,32 @@ class ParsedFiles(Protocol):
 
     policies: PolicyCache
     documents: DocumentCache
+
+
+class _EarlierPolicies(PolicyReader):
+    """Reads policies as releases did in which IOSXESoftwareUpgrade in `kinds` matched nothing."""
+
+    def get(self, commit: str) -> TrustPolicy:
+        policy = super().get(commit)
+        rules = (replace(rule, kinds=rule.kinds and rule.kinds - {UPGRADE}) for rule in policy.rules)
+        return replace(policy, rules=tuple(rules))
+
+
+class _CompatibleVerifier(CommitVerifier):
+    """Keeps accepted what an earlier release accepted, when a revocation has history verified again."""
+
+    def verify(self, commit: str, *, step: MainlineStep) -> VerifiedCommit:
+        try:
+            return super().verify(commit, step=step)
+        except CommitRefused:
+            if self.scope.is_accepted:
+                policies = _EarlierPolicies(self._store, path=self.scope.policy_path, cache=LruCache(4))
+                earlier = CommitVerifier(
+                    self._store, scope=self.scope, policies=policies, documents=self._documents, graph=self._graph
+                )
+                with suppress(CommitRefused):
+                    return earlier.verify(commit, step=step)
+            raise
 
 
 def build_verifier(
@@ -53,7 +84,7 @@ def new_verifier(
     fast_path: FastPath | None = None,
 ) -> CommitVerifier:
     """Return a verifier within an existing scope."""
-    return CommitVerifier(
+    return _CompatibleVerifier(
         store,
         scope=scope,
         policies=PolicyReader(store, path=request.policy_path, cache=cache.policies),

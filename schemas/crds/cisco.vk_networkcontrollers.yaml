@@ -461,6 +461,62 @@ spec:
                 - name
                 - deploymentName
                 type: object
+              grants:
+                description: Which configs may write. Omitted if neither the controller nor a config in apply mode comes from
+                  a Sync.
+                properties:
+                  generation:
+                    description: Generation of the NetworkController that the decisions apply to.
+                    maximum: 9007199254740992
+                    minimum: 0
+                    type: integer
+                  configs:
+                    description: One entry for each config in apply mode.
+                    items:
+                      description: The manager's decision on whether one config in apply mode may write.
+                      properties:
+                        name:
+                          description: Name of the NetworkControllerConfig.
+                          maxLength: 253
+                          minLength: 1
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                          type: string
+                        state:
+                          description: '`Waiting` means that the cluster differs from Git, and `Denied` that Git does not
+                            declare the write.'
+                          enum:
+                          - Granted
+                          - Waiting
+                          - Denied
+                          type: string
+                        message:
+                          description: Why the config may not write.
+                          maxLength: 1000
+                          type: string
+                        specDigest:
+                          maxLength: 71
+                          minLength: 71
+                          pattern: ^sha256:[0-9a-f]{64}$
+                          type: string
+                          description: Digest of the last spec that equaled the one in Git.
+                        sourceDigest:
+                          maxLength: 71
+                          minLength: 71
+                          pattern: ^sha256:[0-9a-f]{64}$
+                          type: string
+                          description: Digest of the text that Git declares in the source ConfigMap.
+                      required:
+                      - name
+                      - state
+                      type: object
+                    maxItems: 1024
+                    type: array
+                    x-kubernetes-list-map-keys:
+                    - name
+                    x-kubernetes-list-type: map
+                required:
+                - generation
+                type: object
               conditions:
                 description: Ready, EndpointUnique, AdapterAvailable, WorkerAvailable, Authenticated and APICompatible.
                 items:

@@ -843,6 +843,14 @@ spec:
                   allowUnconfirmedWrites:
                     description: The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster.
                     type: boolean
+                  siblingKeys:
+                    items:
+                      maxLength: 256
+                      type: string
+                    maxItems: 256
+                    type: array
+                    description: Top-level keys that Git gives to other objects of the device. This one leaves them instead
+                      of removing them.
                   needsSlot:
                     type: boolean
                     description: The device is not counted in the budgets, so the worker asks for a slot before it changes

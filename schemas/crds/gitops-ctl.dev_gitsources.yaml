@@ -604,6 +604,15 @@ spec:
                       type: object
                     maxItems: 20
                     type: array
+                  authoritySince:
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                    description: 'Changes above this commit need the authority of the device writes that they decide about.
+
+
+                      It is the first pinned root, or the last commit that a release without this rule accepted.'
                 required:
                 - revision
                 - policyDigest

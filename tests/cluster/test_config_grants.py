@@ -250,3 +250,11 @@ async def test_only_git_gives_a_spec_a_secret_a_consent_or_an_opt_in_any_effect(
         assert "commit" not in denied
         await site.admin.create(site.path(""), a_config(b, driftPolicy="revert", secretRefs=[SECRET_REF]))
         await site.until_grant(b, state="Denied", reason="NotDeclared", secrets=[])
+
+
+async def test_guarantee_10_a_broken_document_for_its_namespace_does_not_stop_a_device(site):
+    a, _, _ = site.names
+    namespace = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": site.namespace}, "spec": "invalid"}
+    site.harness.commit({"site/namespace.yaml": json.dumps(namespace), **site.config_files(a)})
+    async with site.running():
+        await site.until_grant(a, reason="PlanPending")

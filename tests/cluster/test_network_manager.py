@@ -11,6 +11,7 @@ import pytest
 from gitops_ctl.api.cisco.network_controller import PROTECTION_FINALIZER
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER
 from gitops_ctl.core.ids import NamespacedName
+from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.kube import resources
 from gitops_ctl.network.controller import NetworkControllerManager
 from gitops_ctl.network.dependencies import NetworkDependencies
@@ -18,6 +19,7 @@ from gitops_ctl.network.names import build_worker_name
 from gitops_ctl.network.options import NetworkOptions
 from gitops_ctl.network.plan.manifests import list_worker_objects
 from gitops_ctl.network.roles import MUTATION_ROLE, REPORT_ROLE
+from gitops_ctl.trust.provenance import AcceptedRevisions
 from tests.support.api.documents import a_condition
 from tests.support.api.network_controllers import ALIAS, SECRET_REF, a_controller, a_controller_config
 from tests.support.cluster.chart_install import installed_chart
@@ -121,6 +123,8 @@ async def manager(site, kube_user, request):
 
     enabled = frozenset({getattr(request, "param", site.namespace)})
     deps = NetworkDependencies(
+        revisions=AcceptedRevisions(),
+        read=lambda _revision, path: DocumentSet("", path, (), ()),
         client=await kube_user(site.installation.manager),
         descriptors=DESCRIPTORS,
         options=NetworkOptions(namespaces=enabled, worker_image="gitops-ctl:test"),
@@ -244,6 +248,8 @@ def test_an_author_needs_a_verb_to_apply_and_another_to_delete(site):
     site.grant("config-author", *kind, ["create"])
     eventually(lambda: create().status == 201 and "verb enforce" in create(mode="apply").message, DEADLINE_S)
     site.grant("config-author", *kind, ["enforce"])
+    eventually(lambda: "follows signed Git" in create(mode="apply").message, DEADLINE_S)
+    site.grant("config-author", "cisco.vk", ["networkcontrollers"], ["create"])
     eventually(lambda: create(mode="apply").status == 201, DEADLINE_S)
     for policy in ("prunePolicy", "deletionPolicy"):
         assert "verb prune" in create(mode="apply", **{policy: "Delete"}).message

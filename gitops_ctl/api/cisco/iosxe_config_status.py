@@ -180,6 +180,8 @@ class Grant(Model):
     """Secrets that the spec in Git references; the worker is given access to these."""
     allow_unconfirmed_writes: bool = False
     """The CiscoDevice opts in to writes without a confirmed commit, both in Git and in the cluster."""
+    sibling_keys: Annotated[tuple[ShortText, ...], Field(max_length=256)] | None = None
+    """Top-level keys that Git gives to other objects of the device. This one leaves them instead of removing them."""
     needs_slot: bool | None = None
     """The device is not counted in the budgets, so the worker asks for a slot before it changes the device."""
     halt: Halt | None = None

@@ -14,9 +14,11 @@ from gitops_ctl.api.fields import (
     ConditionEntry,
     Count,
     DataKey,
+    Digest,
     DnsName,
     Generation,
     KeyedList,
+    LongText,
     ObjectMeta,
     SecretRef,
     SyncInterval,
@@ -258,6 +260,34 @@ class ControllerWorkerStatus(Model):
     """Number of ready Pods."""
 
 
+class ConfigGrant(Model):
+    """The manager's decision on whether one config in apply mode may write."""
+
+    name: DnsName
+    """Name of the NetworkControllerConfig."""
+    state: Literal["Granted", "Waiting", "Denied"]
+    """`Waiting` means that the cluster differs from Git, and `Denied` that Git does not declare the write."""
+    message: LongText = ""
+    """Why the config may not write."""
+    spec_digest: Digest | None = None
+    """Digest of the last spec that equaled the one in Git."""
+    source_digest: Digest | None = None
+    """Digest of the text that Git declares in the source ConfigMap."""
+
+
+class ConfigGrants(Model):
+    """Which configs may write. Omitted if neither the controller nor a config in apply mode comes from a Sync."""
+
+    generation: Generation
+    """Generation of the NetworkController that the decisions apply to."""
+    configs: Annotated[tuple[ConfigGrant, ...], Field(max_length=1024), KeyedList("name")] = ()
+    """One entry for each config in apply mode."""
+
+    def find(self, name: str) -> ConfigGrant | None:
+        """Return the entry of a config."""
+        return next((grant for grant in self.configs if grant.name == name), None)
+
+
 class NetworkControllerStatus(Model):
     """Observed state of the endpoint. It holds no credentials and no configuration values."""
 
@@ -277,6 +307,7 @@ class NetworkControllerStatus(Model):
     """Features of the endpoint. The worker replaces the whole list."""
     net_as_code: NetAsCodeSupport | None = None
     worker: ControllerWorkerStatus | None = None
+    grants: ConfigGrants | None = None
     conditions: ControllerConditions = ()
     """Ready, EndpointUnique, AdapterAvailable, WorkerAvailable, Authenticated and APICompatible."""
 

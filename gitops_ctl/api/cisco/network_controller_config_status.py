@@ -89,6 +89,8 @@ class ConfigReason(StrEnum):
     UNSUPPORTED = "Unsupported"
     PAUSED = "Paused"
     COMPARING = "Comparing"
+    GRANT_PENDING = "GrantPending"
+    NOT_DECLARED = "NotDeclared"
     OBSERVE_FAILED = "ObserveFailed"
     UNREACHABLE = "Unreachable"
     APPLY_FAILED = "ApplyFailed"

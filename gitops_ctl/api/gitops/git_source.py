@@ -300,6 +300,11 @@ class Accepted(Model):
     """Reviews that authorized the newest 100 forge merges, and older squashes that introduced a value still in use."""
     recoveries: Annotated[tuple[Recovery, ...], Field(max_length=20)] = ()
     """The newest recoveries in the accepted history, oldest first."""
+    authority_since: CommitId | None = None
+    """Changes above this commit need the authority of the device writes that they decide about.
+
+    It is the first pinned root, or the last commit that a release without this rule accepted.
+    """
 
 
 class RejectedCommit(Model):

@@ -21,6 +21,8 @@ def build_network(shared: SharedDependencies, options: NetworkOptions) -> Networ
         client=shared.client,
         descriptors={item.descriptor.type: item.descriptor for item in adapters.ADAPTERS},
         options=options,
+        revisions=shared.revisions,
+        read=shared.reader,
         emit=shared.build_emitter("RunWorker"),
         require_crds=require_crds,
         namespace=shared.namespace,

@@ -10,13 +10,14 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.names import CONFIG_GROUP, WORKER_GROUP
+from gitops_ctl.api.names import CONFIG_GROUP, POLICY_PATH, WORKER_GROUP
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.check_target import CheckScope, build_check_scope, open_repository
 from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
+from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, Refused
+from gitops_ctl.core.errors import Forbidden, NotFound, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
@@ -72,7 +73,8 @@ def change_directory(context: click.Context, _parameter: click.Parameter, direct
 @click.option(
     "--against",
     metavar="REVISION",
-    help="Accepted revision that admission policies and consent rules use as the old version.",
+    help="Accepted revision that admission policies and consent rules use as the old version. "
+    "The commits above it are also checked for authority.",
 )
 @click.option("--changed", is_flag=True, help="Report only problems in files that Git shows as changed.")
 @click.option("--strict", is_flag=True, help="Treat warnings as errors.")
@@ -155,8 +157,25 @@ def check(  # noqa: PLR0913 - one parameter per option
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
         ) from error
+    if against and (held := _list_held(target, against)):
+        findings = replace(findings, problems=sort_diagnostics([*findings.problems, *held]))
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
+
+
+def _list_held(target: CheckScope, against: str) -> list[Diagnostic]:
+    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
+    from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
+    from gitops_ctl.cli.history import RevisionRange, open_checkout  # noqa: PLC0415
+
+    with open_checkout(target.root) as checkout:
+        try:
+            revisions = RevisionRange(f"{against}..HEAD")
+            request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
+        except NotFound:  # without a trust policy, no commit is accepted
+            return []
+        held, prefix = list_held_documents(checkout.store, request), _build_path_prefix(target.root)
+    return [replace(item, file=prefix + item.file) for item in held if target.shows(item.file)]
 
 
 def _check_renders(

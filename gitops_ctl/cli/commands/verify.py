@@ -4,7 +4,7 @@
 it.
 """
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
@@ -13,6 +13,7 @@ from pathlib import Path
 import click
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.authority import list_held_documents
 from gitops_ctl.cli.default_group import DefaultGroup
 from gitops_ctl.cli.history import Checkout, RevisionRange, open_checkout
 from gitops_ctl.cli.nac.stale import StaleDirectory, find_stale_in_commit
@@ -21,6 +22,7 @@ from gitops_ctl.cli.rollout.graph import graph
 from gitops_ctl.cli.rollout.verify import plan
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import CommitReport, find_range_start, report_history, report_newly_revoked
@@ -71,9 +73,11 @@ def commits(
 
     RANGE is `A..B` or `B`. The default is from the upstream branch to HEAD.
 
-    The resolved files of the last commit are also compared with its Network as Code data.
+    The resolved files of the last commit are also compared with its Network as Code data, and the documents are
+    named that a Sync will hold because their author lacks the authority of a device write.
 
-    Exit code: 0 if every commit is accepted, 1 if one is rejected or cannot be verified, or if resolved files are stale.
+    Exit code: 0 if every commit is accepted, 1 if one is rejected or cannot be verified, if resolved files are stale, or
+    if a document is held for a commit above the start of the range.
     """
     with open_checkout(directory) as checkout:
         request = checkout.build_range_request(
@@ -84,6 +88,7 @@ def commits(
             request = replace(request, accepted=find_range_start(checkout.store, request=request, cache=VerdictCache()))
         reports = _verify_range(checkout.store, request=request, first_seen=times)
         pushed = _find_rejected_upstream(checkout, request) if range_text is None else None
+        held = () if any(report.refused for report in reports) else list_held_documents(checkout.store, request)
     stale = find_stale_in_commit(directory, request.tip)
     if pushed is not None:
         _warn_of_rejection(pushed)
@@ -91,15 +96,21 @@ def commits(
         echo(_explain_empty_range(request), err=True)
     elif request.accepted is None and root is None and output in (OutputFormat.TABLE, OutputFormat.WIDE):
         echo(f"verified from {request.root.commit}, the first commit with a trust policy", err=True)
-    result = _build_result(reports, stale, base=request.accepted or request.root.commit, tip=request.tip)
+    result = _build_result(reports, stale, held, base=request.accepted or request.root.commit, tip=request.tip)
     write_result(result, form=output)
-    echo(*(f"error: in {request.tip[:12]}, {item.message}" for item in stale), err=True)
+    echo(
+        *(f"error: in {request.tip[:12]}, {item.message}" for item in stale),
+        *(item.render() for item in held),
+        err=True,
+    )
     if any(report.refused and not report.refused.is_pending for report in reports) and output is OutputFormat.TABLE:
         echo(
             "if the rejected commits are pushed, run `gitops-ctl recover revert` or `gitops-ctl recover ratify`",
             err=True,
         )
-    return EXIT_REFUSED if stale or any(report.refused for report in reports) else 0
+    return (
+        EXIT_REFUSED if stale or any(report.refused for report in reports) or any(item.is_error for item in held) else 0
+    )
 
 
 def _warn_of_rejection(pushed: CommitReport) -> None:
@@ -160,7 +171,9 @@ def _use_commit_times(checkout: Checkout) -> Callable[[str], datetime]:
     return lambda commit: store.commit(commit).committer_time
 
 
-def _build_result(reports: list[CommitReport], stale: list[StaleDirectory], *, base: str, tip: str) -> CommandResult:
+def _build_result(
+    reports: list[CommitReport], stale: list[StaleDirectory], held: Sequence[Diagnostic], *, base: str, tip: str
+) -> CommandResult:
     refused = [report.commit for report in reports if report.refused]
     verdict = "Accepted" if not refused else next(report.verdict for report in reports if report.refused)
     return CommandResult(
@@ -171,6 +184,11 @@ def _build_result(reports: list[CommitReport], stale: list[StaleDirectory], *, b
             "verdict": verdict,
             "commits": [to_json(report) for report in reports],
             **({"stale": [item.to_json() for item in stale]} if stale else {}),
+            **(
+                {"held": [{"file": item.file, "object": str(item.object), "message": item.message} for item in held]}
+                if held
+                else {}
+            ),
         },
         table=Table(COLUMNS, tuple(to_row(report) for report in reports)),
         names=tuple(refused),

@@ -8,8 +8,10 @@ from pathlib import Path
 
 import click
 
+from gitops_ctl.cli.authority import list_held_documents
 from gitops_ctl.cli.commit.draft import Draft
-from gitops_ctl.cli.draft_commit import find_draft_refusal
+from gitops_ctl.cli.commit.shared_data import require_authorized_data
+from gitops_ctl.cli.draft_commit import find_draft_refusal, find_local_signer
 from gitops_ctl.cli.history import Checkout, RevisionRange
 from gitops_ctl.cli.nac.updates import DirectoryUpdate
 from gitops_ctl.cli.output import echo
@@ -24,6 +26,7 @@ from gitops_ctl.nac.export import is_edited_by_hand
 from gitops_ctl.nac.files import ProjectFiles
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache
 from gitops_ctl.trust.history_report import report_history
+from gitops_ctl.trust.policy.parser import load_policy
 from gitops_ctl.trust.verdict import CommitRefused
 
 
@@ -101,6 +104,17 @@ class TrustCheck:
             if refusal is not None and refusal.is_pending:
                 echo(f"note: the commit will wait: {refusal.message}; {refusal.hint}")
             _raise_rejection(refusal)
+
+    def check_authority(self, draft: Draft, updates: Sequence[DirectoryUpdate]) -> None:
+        """Refuse to resolve data from someone without authority, and name the documents that will be held."""
+        request, store = self.request, self.checkout.store
+        if request is None:
+            return
+        require_authorized_data(store, request, updates)
+        policy = load_policy(self.checkout.read_policy(request.tip, request.policy_path), path=request.policy_path)
+        if (signer := find_local_signer(self.checkout, policy)) is not None:
+            for held in list_held_documents(store, replace(request, tip=draft.commit), drafts={draft.commit: signer}):
+                echo(f"warning: {held.object} will be held: {held.message}", err=True)
 
     def require_accepted(self, commit: str) -> None:
         """Refuse a signed commit that is rejected after all, such as for an expired certificate."""

@@ -146,6 +146,7 @@ def _commit_draft(checkout: Checkout, draft: Draft, updates: Sequence[DirectoryU
     trust.require_accepted_history(_find_accepted(checkout, view))
     _require_signing_key(checkout)
     trust.require_accepted_draft(draft, message)
+    trust.check_authority(draft, updates)
     push = find_push_arguments(checkout, view.sources) if request.push else ()
     if not request.yes:
         confirm("Sign and commit this?", hint="review the change above, then pass --yes")

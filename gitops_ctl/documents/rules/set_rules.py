@@ -24,11 +24,13 @@ class SetRule:
         kind: the kind that triggers the rule. It is skipped for a set without that kind.
         find_related: given the documents of that kind, returns the other objects that the rule needs.
         validate: the rule itself. It may receive more documents than it needs.
+        holds: a Sync holds the objects that fail. False if a controller decides among them instead.
     """
 
     kind: GroupKind
     find_related: Callable[[Sequence[Document]], frozenset[ObjectId]]
     validate: SetValidator
+    holds: bool = True
 
 
 _RULES: Final[dict[str, SetRule]] = {}
@@ -44,12 +46,11 @@ def list_set_rules() -> tuple[SetRule, ...]:
     return tuple(_RULES.values())
 
 
-def validate_set(documents: Sequence[Document], *, namespace: str = "") -> list[Diagnostic]:
+def validate_set(documents: Sequence[Document], *, namespace: str = "", for_sync: bool = False) -> list[Diagnostic]:
     """Run all applicable rules. `namespace` is the default for documents without one."""
     kinds = {document.id.group_kind for document in documents}
-    return [
-        problem for rule in _RULES.values() if rule.kind in kinds for problem in rule.validate(documents, namespace)
-    ]
+    rules = (rule for rule in _RULES.values() if rule.kind in kinds and (rule.holds or not for_sync))
+    return [problem for rule in rules for problem in rule.validate(documents, namespace)]
 
 
 def drop_redundant(problems: Iterable[Diagnostic], set_problems: Sequence[Diagnostic]) -> list[Diagnostic]:

@@ -10,7 +10,7 @@ written to, because every step would then rewrite the status of all the others.
 """
 
 import shlex
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from typing import Final, NamedTuple
@@ -24,7 +24,7 @@ from gitops_ctl.api.cisco.iosxe_config_status import (
     Outcome,
     PublishedPlan,
 )
-from gitops_ctl.core.conditions import format_list, truncate
+from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
 from gitops_ctl.fleet.policy.evaluate import FleetPolicy, get_protection, get_risk_groups, matches_fleet
@@ -39,6 +39,7 @@ from gitops_ctl.iosxe.model import (
     GrantReason,
 )
 from gitops_ctl.iosxe.plan.budgets import Budgets
+from gitops_ctl.iosxe.plan.claims import KeyClaims
 from gitops_ctl.iosxe.plan.halts import Halts, build_halt
 from gitops_ctl.iosxe.plan.restore import decide_restore_state, describe_restore_hold
 
@@ -128,7 +129,7 @@ class _Planner:
     def __init__(self, fleet: FleetState) -> None:
         self._fleet = fleet
         self._configs = sorted(map(self._restore_failure, fleet.configs), key=lambda config: config.key)
-        self._conflicts = _find_conflicts(self._configs, fleet.declarations)
+        self._claims = KeyClaims(self._configs, fleet.declarations)
         self._budgets = Budgets(fleet.policy)
         self._waves: dict[str | None, _Wave] = {}
         self._halts = Halts(self._configs, self._list_failures())
@@ -248,8 +249,8 @@ class _Planner:
             return _Decision("Waiting", GrantReason.SUPERSEDED, f"Git has a newer spec: {declaration.problem}")
         if declaration.problem:
             return _Decision("Denied", GrantReason.NOT_DECLARED, declaration.problem)
-        if config.key in self._conflicts:
-            return _Decision("Waiting", GrantReason.CONFLICT, self._conflicts[config.key])
+        if config.key in self._claims.conflicts:
+            return _Decision("Waiting", GrantReason.CONFLICT, self._claims.conflicts[config.key])
         return None
 
     def _check_device(self, config: ConfigState) -> _Decision | None:
@@ -259,6 +260,10 @@ class _Planner:
         if policy is not None and not matches_fleet(policy, device.labels):
             message = f"the labels of CiscoDevice {config.device} do not match the fleet policy's fleetSelector"
             return _Decision("Waiting", GrantReason.DEVICE_NOT_MANAGED, message)
+        declared = self._fleet.declarations[config.key].device_access
+        if declared and device.access not in declared and config.drift_policy == "revert":
+            message = f"the identity, address or credentials of CiscoDevice {config.device} differ from those in Git"
+            return _Decision("Waiting", GrantReason.DEVICE_DIFFERS, message)
         return None
 
     def _decide_by_outcome(self, config: ConfigState, outcome: Outcome, declaration: Declaration) -> _Decision:
@@ -414,6 +419,7 @@ class _Planner:
             consents=declaration.consents,
             secrets=declaration.secrets,
             allow_unconfirmed_writes=self._get_device(config).allows_unconfirmed_writes,
+            sibling_keys=self._claims.list_sibling_keys(config) or None,
             needs_slot=(decision.state == "Granted" and not _has_slot(decision)) or None,
             halt=self._halts.select(config, commit) if keeps_halt else None,
             restore=decide_restore_state(config, declaration),
@@ -435,28 +441,6 @@ def _is_writing_under_grant(config: ConfigState) -> bool:
 
 def _has_expired(grant: Grant, now: datetime) -> bool:
     return grant.since is not None and now - from_rfc3339(grant.since) >= START_TIMEOUT
-
-
-def _find_conflicts(
-    configs: Iterable[ConfigState], declarations: Mapping[NamespacedName, Declaration]
-) -> dict[NamespacedName, str]:
-    """Return a message for each object that shares a key with an older object of the same device."""
-    claims: dict[tuple[NamespacedName, str], ConfigState] = {}
-    conflicts: dict[NamespacedName, str] = {}
-    for config in sorted(configs, key=lambda config: (config.created, config.key)):
-        declaration = declarations.get(config.key)
-        was_declared = config.grant is not None and config.grant.commit is not None
-        if declaration is not None and not declaration.file and not was_declared:
-            continue  # an object that never came from Git must not block one that did
-        keys = sorted(config.keys | declaration.keys if declaration is not None else config.keys)
-        if taken := [key for key in keys if (config.device, key) in claims]:
-            older = claims[config.device, taken[0]].key
-            conflicts[config.key] = (
-                f"the older IOSXEConfig {older} also configures {format_list(taken)} on this device; keep each key in one object"
-            )
-        else:
-            claims |= {(config.device, key): config for key in keys}
-    return conflicts
 
 
 def _describe_missing_consents(config: ConfigState, declaration: Declaration) -> str:

@@ -44,7 +44,7 @@ def find_device_reference(obj: JsonObject) -> Iterator[Reference]:
 def _find_overlaps(documents: Sequence[Document], namespace: str) -> Iterator[Diagnostic]:
     """Two objects may configure one device only if their top-level keys are disjoint."""
     owners: dict[tuple[str, str, str], Document] = {}
-    for document in documents:
+    for document in sorted(documents, key=lambda item: get_str(item.tree, "spec", "driftPolicy") != "revert"):
         device = get_str(document.tree, "spec", "deviceRef", "name")
         if document.id.group_kind != IOSXE_CONFIG or not device:
             continue
@@ -58,4 +58,5 @@ def _find_overlaps(documents: Sequence[Document], namespace: str) -> Iterator[Di
                 )
 
 
-OVERLAP_RULE = SetRule(IOSXE_CONFIG, lambda _documents: frozenset(), _find_overlaps)
+OVERLAP_RULE = SetRule(IOSXE_CONFIG, lambda _documents: frozenset(), _find_overlaps, holds=False)
+"""In a cluster, the grants decide who keeps a key. A hold would go by the order of the files."""

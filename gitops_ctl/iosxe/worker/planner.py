@@ -90,13 +90,11 @@ class ConfigPlanner:
         *,
         mask_key: bytes,
         executor: Executor,
-        list_sibling_keys: Callable[[], frozenset[str]],
     ) -> None:
         self._store = store
         self._secrets = secrets.values
         self.unread_secrets = secrets.unread
         self._executor = executor
-        self._list_sibling_keys = list_sibling_keys
         self._desired: DesiredConfig
         self._profile = Profile()
         self.mask_key = mask_key
@@ -153,7 +151,7 @@ class ConfigPlanner:
         """Plan from a read of the device."""
         store = self._store
         # A key that another object has taken over is forgotten, not removed from the device.
-        moved = self._list_sibling_keys() - store.inline.keys()
+        moved = store.sibling_keys - store.inline.keys()
         ownership = store.status.ownership or ""
         plan = await self._run(lambda: self._plan(observation.native, release_keys(decode_ownership(ownership), moved)))
         changes = tuple(change for change in plan.changes if not change.is_unchanged_type)

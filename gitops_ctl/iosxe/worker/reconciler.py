@@ -4,11 +4,9 @@ See docs/explanation/device-configuration.md.
 """
 
 import asyncio
-from collections.abc import Callable
 from concurrent.futures import Executor
 from contextlib import suppress
 from dataclasses import dataclass, field
-from functools import partial
 from typing import Final
 
 from lxml import etree
@@ -64,13 +62,13 @@ class _Schedule:
     """When an object's device is contacted next. It is kept in memory only; a restart checks every device once.
 
     Attributes:
-        inputs: the UID, generation, request and number of login changes that the last reconcile saw.
+        inputs: the UID, generation, request, sibling keys and number of login changes that the last reconcile saw.
         awaits_grant: the last reconcile could not go on without another grant.
         lacks_rollback, opt_in: the last plan needs the device's opt-in, and what the grant said about it then.
         unusable_secrets: the state of the Secrets that blocked the last plan, and the time of the next comparison.
     """
 
-    inputs: tuple[str, int, str, int]
+    inputs: tuple[str, int, str, frozenset[str], int]
     due_s: float = 0.0
     failures: int = 0
     awaits_grant: bool = False
@@ -87,12 +85,9 @@ class ConfigReconciler:
         self,
         deps: ConfigWorkerDependencies,
         executor: Executor,
-        *,
-        list_sibling_keys: Callable[[NamespacedName, str], frozenset[str]],
     ) -> None:
         self._deps = deps
         self._executor = executor
-        self._list_sibling_keys = list_sibling_keys
         self._schedules: dict[NamespacedName, _Schedule] = {}
 
     async def reconcile(self, key: NamespacedName) -> float | None:
@@ -107,14 +102,15 @@ class ConfigReconciler:
             return None
         store = ConfigStore(self._deps, obj)
         context = self._deps.devices.find_context(NamespacedName(key.namespace, store.spec.device_ref.name))
-        inputs = (store.uid, store.generation, store.request, context.login_changes if context else 0)
+        login_changes = context.login_changes if context else 0
+        inputs = (store.uid, store.generation, store.request, store.sibling_keys, login_changes)
         schedule = self._schedules.get(key)
         if schedule is None or schedule.inputs != inputs:
             schedule = self._schedules[key] = _Schedule(inputs)
         if (left_s := schedule.due_s - client.clock.boot_s()) > 0 and await _keeps_waiting(store, schedule):
             return left_s
         schedule.due_s, schedule.awaits_grant, schedule.lacks_rollback = 0.0, False, False
-        run = _Reconcile(self._deps, store, schedule, self._executor, self._list_sibling_keys)
+        run = _Reconcile(self._deps, store, schedule, self._executor)
         delay_s = await run.run()
         schedule.due_s = client.clock.boot_s() + (delay_s or 0.0)
         return delay_s
@@ -144,7 +140,6 @@ class _Reconcile:
         store: ConfigStore,
         schedule: _Schedule,
         executor: Executor,
-        list_sibling_keys: Callable[[NamespacedName, str], frozenset[str]],
     ) -> None:
         self._deps = deps
         self._store = store
@@ -152,7 +147,6 @@ class _Reconcile:
         self._executor = executor
         self._worker = deps.worker
         self._device_key = NamespacedName(store.key.namespace, store.spec.device_ref.name)
-        self._list_sibling_keys = partial(list_sibling_keys, store.key, self._device_key.name)
         self._interval_s = to_seconds(store.spec.drift_detect_interval)
 
     async def run(self) -> float | None:
@@ -310,7 +304,6 @@ class _Reconcile:
             secrets,
             mask_key=await self._load_key(),
             executor=self._executor,
-            list_sibling_keys=self._list_sibling_keys,
         )
 
     async def _load_key(self) -> bytes:

@@ -48,6 +48,11 @@ class ConfigStore:
         self._path = IOSXE_CONFIG.path(self.key.namespace, self.key.name)
 
     @property
+    def sibling_keys(self) -> frozenset[str]:
+        """The top-level keys that Git gives to other objects of the device, according to the manager."""
+        return frozenset(self.status.grant.sibling_keys or () if self.status.grant else ())
+
+    @property
     def is_requested(self) -> bool:
         """True if the `requested-at` annotation had a value that has not been handled since."""
         handled = self.status.last_handled_reconcile_at

@@ -35,7 +35,6 @@ class ConfigSummary:
     """The informer's summary of an IOSXEConfig. A change of `inputs` calls for a reconcile."""
 
     device: str
-    keys: frozenset[str]
     phase: str
     is_current: bool
     inputs: tuple[object, ...]
@@ -66,7 +65,7 @@ class ConfigWorker:
         sending = asyncio.create_task(self._deps.events.run(), name="configuration events")
         # Planning holds the interpreter lock, so more threads would only take time from the event loop.
         planning = ThreadPoolExecutor(max_workers=1, thread_name_prefix="planner")
-        reconciler = ConfigReconciler(self._deps, planning, list_sibling_keys=self._list_sibling_keys)
+        reconciler = ConfigReconciler(self._deps, planning)
         controller = Controller(
             "iosxeconfig",
             self.queue,
@@ -103,19 +102,12 @@ class ConfigWorker:
         elif old is None or new is None or old.inputs != new.inputs:
             self.queue.add(change.key)
 
-    def _list_sibling_keys(self, key: NamespacedName, device: str) -> frozenset[str]:
-        """Return the top-level keys that other objects declare for this device."""
-        cache = self._informer.cache
-        siblings = (cache.get(other) for other in cache.by_index(_DEVICE_INDEX, device) if other != key)
-        return frozenset(name for sibling in siblings if sibling is not None for name in sibling.keys)
-
 
 def _summarize(obj: JsonObject) -> ConfigSummary:
     status = get_object(obj, "status")
     is_observed = status.get("observedGeneration") == get_object(obj, "metadata").get("generation")
     return ConfigSummary(
         device=get_str(obj, "spec", "deviceRef", "name"),
-        keys=frozenset(get_object(obj, "spec", "source", "inline")),
         phase=get_str(status, "phase"),
         is_current=is_observed and "attempt" not in status,
         inputs=(*reconcile_triggers(obj), get_object(status, "grant")),

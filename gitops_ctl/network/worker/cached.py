@@ -1,6 +1,6 @@
 """The part of a config that the worker keeps in memory, and the election of section owners."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 
 from gitops_ctl.api.predicates import get_reconcile_request
@@ -36,12 +36,21 @@ def trim_config(obj: JsonObject) -> CachedConfig:
     )
 
 
-def find_other_owners(config: CachedConfig, peers: Iterable[CachedConfig]) -> dict[str, str]:
-    """Return the name of the owner of each section of `config` that an older config also manages."""
+def find_other_owners(
+    config: CachedConfig, peers: Iterable[CachedConfig], declared: Collection[str] = ()
+) -> dict[str, str]:
+    """Return the name of the owner of each section of `config` that an older config also manages.
+
+    The `declared` configs come before all others, whatever their age.
+    """
+
+    def rank(item: CachedConfig) -> tuple[object, ...]:
+        return item.name not in declared, item.rank
+
     owners: dict[str, str] = {}
-    for peer in sorted(peers, key=lambda peer: peer.rank):
+    for peer in sorted(peers, key=rank):
         is_rival = peer.name != config.name and (peer.controller, peer.scope) == (config.controller, config.scope)
-        for section in peer.sections if is_rival and peer.rank < config.rank else ():
+        for section in peer.sections if is_rival and rank(peer) < rank(config) else ():
             if section in config.sections:
                 owners.setdefault(section, peer.name)
     return owners

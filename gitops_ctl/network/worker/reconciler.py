@@ -1,7 +1,7 @@
 """Reconciles one NetworkControllerConfig: gate, source, election, comparison, apply and status."""
 
 import asyncio
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import Final
@@ -10,6 +10,7 @@ import structlog
 
 from gitops_ctl.api.cisco.network_controller_config import CLEANUP_FINALIZER, NetworkControllerConfig
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigCondition, ConfigReason
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.duration import to_seconds
 from gitops_ctl.core.ids import NamespacedName, get_resource_version
@@ -21,6 +22,7 @@ from gitops_ctl.network.worker.apply import ApplyHooks, SectionApplier
 from gitops_ctl.network.worker.cached import CachedConfig, find_other_owners, trim_config
 from gitops_ctl.network.worker.dependencies import ControllerWorkerDependencies
 from gitops_ctl.network.worker.gate import ConfigRefused, read_intent_secrets, validate_config_contract
+from gitops_ctl.network.worker.grants import find_missing_grant, list_declared_configs
 from gitops_ctl.network.worker.health import find_spec_problem
 from gitops_ctl.network.worker.leases import LeaseLost
 from gitops_ctl.network.worker.plan.checkpoint import Checkpoint, resume_checkpoint
@@ -66,6 +68,9 @@ class _ConfigState:
     """What is kept between the reconciles of one generation of a config."""
 
     config: NetworkControllerConfig
+    spec_digest: str
+    """Empty unless the config is in apply mode."""
+    source_digest: str | None = None
     store: ConfigStatusStore | None = None
     inputs: object = field(default=None, repr=False)
     desired: DesiredState | None = None
@@ -88,17 +93,24 @@ class ConfigReconciler:
             self._states.pop(key.name, None)
             deps.metrics.forget_config(key.name)
             return None
-        if await find_current_controller(deps.kube, deps.controller.metadata) is None:
+        if (controller := await find_current_controller(deps.kube, deps.controller.metadata)) is None:
             return None  # the manager replaces this worker
         store = ConfigStatusStore(deps.kube, deps.controller.metadata, obj)
         try:
             try:
                 state = self._admit(obj)
                 state.store = store
-                result = await self._prepare(state, obj)
+                result = await self._prepare(state, obj, list_declared_configs(controller))
             except ConfigRefused as refusal:
                 verdict = Verdict("Failed", refusal.condition.reason, refusal.condition.message)
                 await self._publish(store, build_stopped_status(obj, verdict, [refusal.condition], deps.clock.wall()))
+                return REFUSED_RETRY_S
+            if state.spec_digest and (
+                missing := find_missing_grant(
+                    controller, obj, spec_digest=state.spec_digest, source_digest=state.source_digest
+                )
+            ):
+                await self._publish(store, build_stopped_status(obj, missing, [], deps.clock.wall()))
                 return REFUSED_RETRY_S
             return await self._run(state, store, result, is_interrupted)
         except Superseded:
@@ -125,9 +137,10 @@ class ConfigReconciler:
         if problem := find_spec_problem(deps):
             raise ConfigRefused(ConfigReason.CONTROLLER_NOT_READY, problem, ConfigCondition.ADAPTER_AVAILABLE)
         config = validate_config_contract(deps.controller, obj, deps.descriptor, deps.adapter)
-        return self._states.setdefault(cached.name, _ConfigState(config))
+        spec_digest = digest(config.spec.to_dict()) if config.spec.mode == "apply" else ""
+        return self._states.setdefault(cached.name, _ConfigState(config, spec_digest))
 
-    async def _prepare(self, state: _ConfigState, obj: JsonObject) -> ConfigResult:
+    async def _prepare(self, state: _ConfigState, obj: JsonObject, declared: Collection[str]) -> ConfigResult:
         config, spec, adapter = state.config, state.config.spec, self._deps.adapter
         assert isinstance(adapter, ConfigAdapter)
         is_deleted = config.metadata.deletion_timestamp is not None
@@ -142,7 +155,7 @@ class ConfigReconciler:
                 "status.journal is damaged or from a newer version; run that version, or create the config again",
                 ConfigCondition.OWNERSHIP_ACQUIRED,
             )
-        owners = find_other_owners(trim_config(obj), self._view.list_configs())
+        owners = find_other_owners(trim_config(obj), self._view.list_configs(), declared)
         owned = frozenset(spec.managed_sections).difference(owners)
         policy = PlanPolicy(
             kinds={kind.name: kind for kind in adapter.kinds},
@@ -165,7 +178,7 @@ class ConfigReconciler:
             state.desired = await asyncio.to_thread(
                 build_desired_state, config, text, secrets, adapter, deps.descriptor.stripe
             )
-            state.inputs = inputs
+            state.inputs, state.source_digest = inputs, digest(text) if ref else None
         return state.desired
 
     async def _run(
@@ -245,7 +258,7 @@ class ConfigReconciler:
             self._emit(obj, "Applied", f"the controller accepted these operations: {counts}")
 
     def _emit(self, obj: JsonObject, reason: str, note: str) -> None:
-        is_normal = reason in ("Applied", ConfigReason.IN_SYNC)
+        is_normal = reason in ("Applied", ConfigReason.IN_SYNC, ConfigReason.GRANT_PENDING)
         self._deps.events.emit(
             obj, type="Normal" if is_normal else "Warning", reason=reason, action="Reconcile", note=note
         )

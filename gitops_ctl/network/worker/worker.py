@@ -7,7 +7,7 @@ from functools import partial
 from typing import Any, Final
 
 from gitops_ctl.api.base import parse
-from gitops_ctl.api.cisco.network_controller import NetworkController
+from gitops_ctl.api.cisco.network_controller import ConfigGrants, NetworkController
 from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
@@ -24,6 +24,7 @@ from gitops_ctl.network.adapters.registry import Registration
 from gitops_ctl.network.worker.cached import CachedConfig, trim_config
 from gitops_ctl.network.worker.client import ControllerClient
 from gitops_ctl.network.worker.dependencies import ControllerWorkerDependencies
+from gitops_ctl.network.worker.grants import read_grants
 from gitops_ctl.network.worker.health import ControllerMonitor
 from gitops_ctl.network.worker.leases import SectionLeaser
 from gitops_ctl.network.worker.material import MaterialPaths, MaterialWatcher
@@ -57,7 +58,7 @@ class ControllerWorker(ManagedController):
         self._namespace = namespace = deps.controller.metadata.namespace
         self._configs = Informer(client, NETWORK_CONTROLLER_CONFIG, trim=trim_config, namespace=namespace, page_size=10)
         self._sources = Informer(client, CONFIG_MAP, trim=lambda _: None, namespace=namespace, metadata_only=True)
-        controllers = Informer(client, NETWORK_CONTROLLER, trim=lambda _: None, namespace=namespace, metadata_only=True)
+        controllers = Informer(client, NETWORK_CONTROLLER, trim=read_grants, namespace=namespace)
         view = WorkerView(
             list_configs=self._list_configs,
             get_config_version=partial(self._get_version, self._configs),
@@ -70,7 +71,7 @@ class ControllerWorker(ManagedController):
         self.metrics.controllers.instrument("networkcontrollerconfig", self._queue)
         builder.reconciles(self._configs, self._on_config_change)
         builder.watches(self._sources, self._on_source_change)
-        builder.watches(controllers, lambda _change: self.monitor.request_publish())
+        builder.watches(controllers, self._on_controller_change)
         for task in (deps.events.run, self.watcher.run, *(task.run for task in self.monitor.tasks)):
             builder.runs(task)
         super().__init__(builder.build(self._reconcile))
@@ -121,6 +122,15 @@ class ControllerWorker(ManagedController):
         for peer in self._list_configs():
             if changed.intersection(peer.sections) and any(peer.scope == item.scope for item in (old, new) if item):
                 self._queue.add(NamespacedName(self._namespace, peer.name), urgent=True)
+
+    def _on_controller_change(self, change: CacheChange[ConfigGrants | None]) -> None:
+        self.monitor.request_publish()
+        old, new = change.values
+        for config in (
+            self._list_configs() if old != new and change.key.name == self.deps.controller.metadata.name else ()
+        ):
+            is_own = (old and old.find(config.name)) != (new and new.find(config.name))
+            self._queue.add(NamespacedName(self._namespace, config.name), urgent=is_own)
 
     def _on_source_change(self, change: CacheChange[None]) -> None:
         for config in self._list_configs():

@@ -127,7 +127,7 @@ def list_requirements(
     paths: dict[tuple[int, str], dict[str, None]] = {}
     rules: dict[int, PolicyRule | None] = {}
     for change in changes:
-        rule = policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
+        rule = change.find_rule(policy)
         number = rule.number if rule is not None else 0
         rules[number] = rule
         paths.setdefault((number, change.verb), {})[change.path] = None

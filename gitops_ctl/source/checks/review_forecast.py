@@ -38,7 +38,7 @@ def _list_blocked_changes(
     changes: Iterable[ClassifiedChange], *, reviewers: list[str], policy: TrustPolicy
 ) -> Iterator[str]:
     for change in changes:
-        rule = policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
+        rule = change.find_rule(policy)
         if rule is None:
             yield f"no rule grants {change.verb} on {change.path}"
         elif change.verb in FORGE_GATED_VERBS and not is_allowed_in_forge_merge(policy, change.verb):

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Sequence, Set
 from dataclasses import dataclass, field, replace
 from typing import Final
 
-from gitops_ctl.api.names import ANNOTATION_RECREATE
+from gitops_ctl.api.names import ANNOTATION_RECREATE, CISCO_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
@@ -262,9 +262,12 @@ def _hold(context: ApplyContext, desired: DesiredManifest, held: HeldObject, *, 
 
 def find_missing_dependency(context: ApplyContext, desired: DesiredManifest) -> str:
     """Return why an object cannot be applied yet, or an empty string."""
+    # Anyone may commit a broken document for the Namespace of a device, which must not stop the device's changes.
+    is_for_devices = desired.id.group.endswith(CISCO_GROUP)
     for item in (*list_implicit_dependencies(desired, context.state), *desired.depends_on):
         held = context.held.get(item)
-        if held is not None:
+        is_void = held is not None and (is_for_devices or held.code is ErrorCode.AUTHORITY_MISSING)
+        if held is not None and (item in desired.depends_on or not is_void):
             return f"waiting for {item}, which is held ({held.effective_reason})"
     for item in desired.depends_on:
         other = context.state.objects.get(item)

@@ -37,7 +37,7 @@ class ChangedPaths:
 
 def collect_changes(files: Iterable[str], old: Provenance, new: Provenance) -> ChangedPaths:
     """Return the changed files together with those whose provenance differs."""
-    changed = set(files)
+    changed = {*files, *old.authority.list_changed_files(new.authority)}
     for before, after in ((old.fields, new.fields), (old.void, new.void)):
         changed.update(key[0].file for key in before.keys() | after.keys() if before.get(key) != after.get(key))
     return ChangedPaths(frozenset(changed), frozenset(parent for file in changed for parent in list_parents(file)))

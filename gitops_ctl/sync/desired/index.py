@@ -151,7 +151,9 @@ class DesiredStateIndex:
     def _load_or_render(self, sync: Sync, revision: AcceptedRevision) -> RenderedSet:
         is_plain = sync.spec.render is None
         loaded = RenderedSet(self._load(revision, sync.spec.path)) if is_plain else self._render(revision, sync)
-        return replace(loaded, documents=_apply_set_rules(loaded.documents, namespace=sync.spec.target_namespace or ""))
+        namespace = sync.spec.target_namespace or ""
+        documents = revision.provenance.authority.screen(loaded.documents, namespace=namespace)
+        return replace(loaded, documents=_apply_set_rules(documents, namespace=namespace))
 
     def _build_scope(self, sync: Sync) -> SyncScope:
         return SyncScope(
@@ -446,7 +448,8 @@ def _get_source_key(sync: Sync) -> NamespacedName:
 
 def _apply_set_rules(documents: DocumentSet, *, namespace: str) -> DocumentSet:
     """Return the set with the errors of the set rules added."""
-    errors = [problem for problem in validate_set(documents.documents, namespace=namespace) if problem.is_error]
+    problems = validate_set(documents.documents, namespace=namespace, for_sync=True)
+    errors = [problem for problem in problems if problem.is_error]
     if not errors:
         return documents
     return replace(documents, problems=sort_diagnostics([*drop_redundant(documents.problems, errors), *errors]))

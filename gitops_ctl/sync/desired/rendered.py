@@ -53,6 +53,8 @@ def hold_unauthorized(state: DesiredState, entries: Mapping[ObjectId, InventoryE
         is_applied = item in entries and entries[item].declared == desired.digest
         if not is_applied and (text := guard.find_denial(item.group_kind, "edit", not is_rendered_file(desired.file))):
             held.append(HeldObject(item, ErrorCode.RENDER_NOT_AUTHORIZED, text, desired.file, desired.line))
+        elif not is_applied and (text := guard.unauthorized.get((item.group_kind, item.name), "")):
+            held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, desired.file, desired.line))
     for item in entries.keys() - state.declared_ids if prunes else ():
         if not _was_deleted_from_git(entries[item], guard) and (
             text := guard.find_denial(item.group_kind, "delete", False)

@@ -7,6 +7,7 @@ rejects no commit.
 """
 
 from collections.abc import Iterable
+from dataclasses import replace
 
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.documents.loader import Document, DocumentKey
@@ -53,6 +54,7 @@ def build_provenance(
     verifier = build_verifier(
         store, request=request, cache=cache, graph=graph, revoked=newest.revoked if newest is not None else ()
     )
+    verifier.scope = replace(verifier.scope, is_accepted=True)
     builder = _Builder(store, verifier=verifier, graph=graph, blobs=blobs, newest=newest)
     for document in documents:
         builder.add(document, commit=commit)

@@ -51,12 +51,14 @@ class Declaration:
         revision: its source's accepted revision. Without a document it only provides revocations.
         sync: the Sync that applies the object.
         message: why there is no document; empty if there is one or the source is not reconciled yet.
+        is_in_doubt: there is no document because the source has no usable revision, not because Git lacks it.
     """
 
     document: Document | None = None
     revision: AcceptedRevision | None = None
     sync: JsonObject = field(default_factory=lambda: EMPTY)
     message: str = ""
+    is_in_doubt: bool = False
 
     @property
     def is_known(self) -> bool:
@@ -121,7 +123,7 @@ class DeclarationReader:
         if isinstance(revision, Declaration):
             return declarations | dict.fromkeys(listed, revision)
         try:
-            documents = await asyncio.to_thread(self._read, revision, get_str(sync, "spec", "path"))
+            documents = await asyncio.to_thread(self._read_screened, revision, sync)
         except GitopsError as error:
             return declarations | dict.fromkeys(listed, _describe_unreadable(revision, error))
         target = get_str(sync, "spec", "targetNamespace")
@@ -130,17 +132,23 @@ class DeclarationReader:
             for object_id in listed
         }
 
+    def _read_screened(self, revision: AcceptedRevision, sync: JsonObject) -> DocumentSet:
+        documents = self._read(revision, get_str(sync, "spec", "path"))
+        return revision.provenance.authority.screen(documents, namespace=get_str(sync, "spec", "targetNamespace"))
+
     def _find_revision(self, source: NamespacedName) -> AcceptedRevision | Declaration:
         """Return the revision that may authorise something, or the reason why there is none."""
         if not self._revisions.request_current(source):
             return Declaration()
         revision = self._revisions.get(source)
         if revision is None:
-            return Declaration(message=self._revisions.get_absence_reason(source))
+            return Declaration(message=self._revisions.get_absence_reason(source), is_in_doubt=True)
         if not revision.trusted:
-            return Declaration(message=f"{source} has no trust root")
+            return Declaration(message=f"{source} has no trust root", is_in_doubt=True)
         if not revision.effects_allowed:
-            return Declaration(revision=revision, message="the accepted commit itself is now rejected")
+            return Declaration(
+                revision=revision, message="the accepted commit itself is now rejected", is_in_doubt=True
+            )
         return revision
 
     async def _read_from_source(self, source: NamespacedName, sync: JsonObject, obj: JsonObject) -> Declaration:
@@ -158,7 +166,7 @@ class DeclarationReader:
         inputs = "\n".join((revision.commit, get_str(sync, "metadata", "uid"), path, target))
         cache_key = (get_str(obj, "metadata", "uid"), inputs)
         if cache_key not in self._documents:
-            documents = await asyncio.to_thread(self._read, revision, path)
+            documents = await asyncio.to_thread(self._read_screened, revision, sync)
             self._documents = {
                 known: document for known, document in self._documents.items() if known[0] != cache_key[0]
             }
@@ -202,7 +210,9 @@ def _describe(document: Document | None, revision: AcceptedRevision, sync: JsonO
 
 
 def _describe_unreadable(revision: AcceptedRevision, error: GitopsError) -> Declaration:
-    return Declaration(revision=revision, message=f"the accepted revision cannot be read: {error.message}")
+    return Declaration(
+        revision=revision, message=f"the accepted revision cannot be read: {error.message}", is_in_doubt=True
+    )
 
 
 def parse_owner(obj: JsonObject) -> SyncOwner | None:

@@ -4,8 +4,9 @@ Any input can affect any object, so each change to an input is authorized again,
 of the object's kind in each file of the Sync's directory.
 """
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import accumulate
 from typing import Final
 
@@ -55,6 +56,8 @@ class InputVersion:
     before: str
     after: str
     changes: tuple[InputChange, ...]
+    step: int = 0
+    """The position of the commit on the first-parent line."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,34 +101,13 @@ class InputAudit:
         return self._denials[key]
 
     def _find_open_change(self, history: InputHistory, kind: GroupKind, verb: str) -> InputChange | None:
-        """Return the oldest change that is not allowed, unless the input was restored to what it was before."""
-        result, clean = None, history.versions[0].before if history.versions else ""
-        for version in history.versions:
-            result = result or next(
-                (change for change in version.changes if not self._is_allowed(change, history.path, kind, verb)), None
-            )
-            if result is None or version.after == clean:
-                result, clean = None, version.after
-        return result
+        return find_open_change(history, lambda change: not self._is_allowed(change, history.path, kind, verb))
 
     def _is_allowed(self, change: InputChange, path: str, kind: GroupKind, verb: str) -> bool:
-        """An endorsement counts only from its own policy on: an earlier one may list a role that was withdrawn."""
-        seconds = set(change.consenters)
-
-        def is_allowed_by(policy: TrustPolicy) -> bool:
-            rules = self._list_rules(policy, kind, verb)
-            return all(_is_satisfied(rule, policy, verb, change=change, seconds=seconds) for rule in rules)
-
-        if is_allowed_by(change.policy):
+        list_rules = partial(self._list_rules, kind=kind, verb=verb)
+        if is_change_allowed(change, verb, list_rules, newest=self.newest):
             return True
-        for item in change.endorsements:
-            seconds.add(item.person)
-            if is_allowed_by(item.policy):
-                return True
-        if is_allowed_by(self.newest):
-            return True
-        required = self._list_rules(change.policy, kind, verb)
-        return not change.persons and _is_at_least_as_strict(change.policy, path, required)
+        return not change.persons and is_at_least_as_strict(change.policy, path, list_rules(change.policy))
 
     def _list_rules(self, policy: TrustPolicy, kind: GroupKind, verb: str) -> Collection[PolicyRule | None]:
         ruled = kind if kind.kind in policy.index.ordinary_kinds else None
@@ -134,6 +116,41 @@ class InputAudit:
             rules = (policy.find_rule(path=home, verb=verb, kind=ruled) for home in self.homes)
             self._rules[key] = list({rule.number if rule else 0: rule for rule in rules}.values())
         return self._rules[key]
+
+
+def find_open_change(history: InputHistory, is_denied: Callable[[InputChange], object]) -> InputChange | None:
+    """Return the oldest change that is denied, unless the input was restored to what it was before."""
+    result, clean = None, history.versions[0].before if history.versions else ""
+    for version in history.versions:
+        result = result or next(filter(is_denied, version.changes), None)
+        if result is None or version.after == clean:
+            result, clean = None, version.after
+    return result
+
+
+def is_change_allowed(
+    change: InputChange,
+    verb: str,
+    list_rules: Callable[[TrustPolicy], Collection[PolicyRule | None]],
+    *,
+    newest: TrustPolicy,
+) -> bool:
+    """Return True if the authors and endorsers of a change satisfy all the rules, then or now.
+
+    An endorsement counts only from its own policy on: an earlier one may list a role that was withdrawn.
+    """
+    seconds = set(change.consenters)
+
+    def is_allowed_by(policy: TrustPolicy) -> bool:
+        return all(_is_satisfied(rule, policy, verb, change=change, seconds=seconds) for rule in list_rules(policy))
+
+    if is_allowed_by(change.policy):
+        return True
+    for item in change.endorsements:
+        seconds.add(item.person)
+        if is_allowed_by(item.policy):
+            return True
+    return is_allowed_by(newest)
 
 
 def _is_satisfied(
@@ -148,7 +165,7 @@ def _is_satisfied(
     return sum(policy.has_role(person, rule.roles) for person in counted) >= needed
 
 
-def _is_at_least_as_strict(policy: TrustPolicy, path: str, required: Collection[PolicyRule | None]) -> bool:
+def is_at_least_as_strict(policy: TrustPolicy, path: str, required: Collection[PolicyRule | None]) -> bool:
     """Return True if whoever could change the file satisfies the rules, so that it does not matter who did."""
     kinds = {None, *(kind for rule in policy.rules for kind in rule.kinds or ())}
     possible = (policy.find_rule(path=path, verb=verb, kind=kind) for verb in ORDINARY_VERBS for kind in kinds)

@@ -1,13 +1,15 @@
-"""Read who changed the inputs of a render, from the accepted history of a source."""
+"""Read who changed a file, for the audits of renders and of authority, from the accepted history of a source."""
 
 import posixpath
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Final
 
+from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.git.history import is_ancestor
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import PathChange, diff_trees
@@ -20,10 +22,11 @@ from gitops_ctl.trust.attribution.input_audit import (
     InputVersion,
 )
 from gitops_ctl.trust.chain import RangeRequest, VerdictCache, build_verifier
-from gitops_ctl.trust.changes.classify import BlobDocuments
+from gitops_ctl.trust.changes.classify import BlobDocuments, ClassifiedChange
 from gitops_ctl.trust.policy.keys import OwnerKind
-from gitops_ctl.trust.policy.model import ORDINARY_VERBS, TrustPolicy
+from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.recovery.history import follow_recoveries
+from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_changes import list_merge_changes
@@ -33,6 +36,8 @@ _TRAILER: Final = re.compile(rf"^{ENDORSE_TRAILER}:[ \t]*(\S.*)", re.MULTILINE |
 
 Fingerprint = Callable[[TreeEntry | None], str]
 """Identifies the part of a file's version that a render reads."""
+DocumentEdits = Mapping[ObjectId, tuple[Document | None, Document | None]]
+"""The versions of documents before and after a commit."""
 
 
 def _identify_blob(entry: TreeEntry | None) -> str:
@@ -50,18 +55,23 @@ class _Log:
     """For each path, the steps that changed it."""
     endorsements: list[tuple[int, Endorsement]] = field(default_factory=list)
     authors: dict[int, Mapping[str, list[InputChange]]] = field(default_factory=dict)
+    edits: dict[tuple[int, str], DocumentEdits] = field(default_factory=dict)
 
 
 class InputHistoryCache:
     """Keeps the log of one source between commits. Not thread-safe."""
 
-    def __init__(self) -> None:
-        self._verdicts = VerdictCache()
+    def __init__(self, verdicts: VerdictCache | None = None) -> None:
+        self._verdicts = verdicts or VerdictCache()
         self._log: _Log | None = None
         self._key: tuple[object, ...] = ()
 
-    def open(self, store: ObjectStore, *, request: RangeRequest, commit: str) -> "InputHistoryReader":
+    def open(
+        self, store: ObjectStore, *, request: RangeRequest, commit: str, drafts: Mapping[str, Signer] | None = None
+    ) -> "InputHistoryReader":
         """Return a reader for the history up to an accepted commit. It is valid until the next call.
+
+        `drafts` are unsigned commits to read as if these people had signed them.
 
         Raises:
             NotFound, Refused: the history cannot be read.
@@ -70,7 +80,7 @@ class InputHistoryCache:
         store = follow_recoveries(store, root=root, accepted=commit, cache=self._verdicts.recoveries)
         key = (request.root, request.policy_path)
         log, self._log = self._log if self._key == key else None, None
-        reader = InputHistoryReader(store, request=request, commit=commit, cache=self._verdicts)
+        reader = InputHistoryReader(store, request=request, commit=commit, cache=self._verdicts, drafts=drafts or {})
         self._log, self._key = reader.extend(log or _Log(root)), key
         return reader
 
@@ -78,16 +88,35 @@ class InputHistoryCache:
 class InputHistoryReader:
     """Answers queries about one accepted commit. Signatures are checked only for the commits that a query reaches."""
 
-    def __init__(self, store: ObjectStore, *, request: RangeRequest, commit: str, cache: VerdictCache) -> None:
-        self._store, self._request, self._cache = store, request, cache
+    def __init__(
+        self,
+        store: ObjectStore,
+        *,
+        request: RangeRequest,
+        commit: str,
+        cache: VerdictCache,
+        drafts: Mapping[str, Signer],
+    ) -> None:
+        self._store, self._request, self._cache, self._drafts = store, request, cache, drafts
+        self._documents = BlobDocuments(store, cache=cache.documents, policy_path=request.policy_path)
+        self._removed: dict[int, Mapping[ObjectId, Document]] = {}
+        self._unknown_authors: dict[int, Mapping[str, list[InputChange]]] = {}
         self._graph = MergeGraph(store, root=request.root.commit, tip=commit)
         self._log = _Log(request.root.commit)
 
     @cached_property
     def _verifier(self) -> CommitVerifier:
-        return build_verifier(self._store, request=self._request, cache=self._cache, graph=self._graph)
+        verifier = build_verifier(self._store, request=self._request, cache=self._cache, graph=self._graph)
+        verifier.scope = replace(verifier.scope, drafts=self._drafts, is_accepted=True)
+        return verifier
 
-    @property
+    @cached_property
+    def baseline(self) -> int:
+        """The step of `request.authority_since`; -1 if every commit above the root comes after it."""
+        steps = enumerate(self._log.steps)
+        return next((index for index, (_, commit) in steps if commit == self._request.authority_since), -1)
+
+    @cached_property
     def policy(self) -> TrustPolicy:
         """The policy of the accepted commit."""
         return self._verifier.policies.get(self._graph.tip)
@@ -100,6 +129,43 @@ class InputHistoryReader:
     def was_symlink(self, path: str) -> bool:
         """Return True if a commit removed or changed a symlink at this path."""
         return any(change.old is not None and change.old.mode == SYMLINK for _, change in self._log.changes[path])
+
+    def list_new(self, path: str) -> Sequence[tuple[int, PathChange]]:
+        """Return the steps above the baseline that changed a file, oldest first."""
+        return [item for item in self._log.changes.get(path, ()) if item[0] > self.baseline]
+
+    def get_step(self, index: int) -> tuple[str, str]:
+        """Return the first parent and the commit of a step."""
+        return self._log.steps[index]
+
+    def list_edits(self, index: int, change: PathChange) -> DocumentEdits:
+        """Return the documents that a step changed in one file."""
+        if (known := self._log.edits.get((index, change.path))) is not None:
+            return known
+        old, new = (
+            {item.id: item for item in reversed(self._documents.get_documents(change.path, entry))}
+            for entry in (change.old, change.new)
+        )
+        pairs = {name: (old.get(name), new.get(name)) for name in old.keys() | new.keys()}
+        edits = {name: (a, b) for name, (a, b) in pairs.items() if a is None or b is None or a.digest != b.digest}
+        if len(pairs) > 1:  # each of its documents would otherwise have every version of the file parsed again
+            self._log.edits[index, change.path] = edits
+        return edits
+
+    def list_removed(self, index: int) -> Mapping[ObjectId, Document]:
+        """Return the documents that a step took out of their files."""
+        if index not in self._removed:
+            trees = (self._store.links(commit).tree for commit in self._log.steps[index])
+            changes = (change for change in diff_trees(self._store, *trees) if change.old is not None)
+            pairs = (pair for change in changes for pair in self.list_edits(index, change).values())
+            self._removed[index] = {before.id: before for before, after in pairs if before and not after}
+        return self._removed[index]
+
+    def require_evidence(self, change: InputChange) -> None:
+        """Raise a pending CommitRefused if the forge must be asked again who adopted a change."""
+        if not change.persons:
+            anything = ClassifiedChange("", "edit", None, None, (), "")
+            self._verifier.find_introducer(change.commit, near=self._graph.find_step(change.commit), change=anything)
 
     def extend(self, log: _Log) -> _Log:
         """Continue a log up to the accepted commit, or start a new one if it belongs to another line."""
@@ -129,19 +195,20 @@ class InputHistoryReader:
 
     def read(self, path: str, *, is_list: bool, identify: Fingerprint = _identify_blob) -> InputHistory:
         """Return the history of one input, without the versions that `identify` does not tell apart."""
-        endorsements = [(index, item) for index, item in self._log.endorsements if item.covers(path)]
         versions = []
         for index, change in self._log.changes.get(path, ()):
             before, after = identify(change.old), identify(change.new)
             if before != after:
-                changes = (
-                    replace(item, endorsements=tuple(self._list_later(item, index, endorsements)))
-                    if endorsements
-                    else item
-                    for item in self._list_authors(index, path)
-                )
-                versions.append(InputVersion(before, after, tuple(changes)))
+                versions.append(InputVersion(before, after, tuple(self.list_authors(index, path)), index))
         return InputHistory(path, is_list, tuple(versions))
+
+    def list_authors(self, index: int, path: str) -> Sequence[InputChange]:
+        """Return the commits of a step that changed a file, with their later endorsements."""
+        endorsements = [(at, item) for at, item in self._log.endorsements if item.covers(path)]
+        return [
+            replace(item, endorsements=tuple(self._list_later(item, index, endorsements))) if endorsements else item
+            for item in self._list_authors(index, path)
+        ]
 
     def _list_later(
         self, change: InputChange, index: int, endorsements: list[tuple[int, Endorsement]]
@@ -154,14 +221,18 @@ class InputHistoryReader:
 
     def _list_authors(self, index: int, path: str) -> list[InputChange]:
         before, commit = self._log.steps[index]
-        if index not in self._log.authors:
-            self._log.authors[index] = self._read_authors(self._graph.get_step(commit, first_parent=before))
-        known = self._log.authors[index].get(path)
+        authors = self._log.authors.get(index) or self._unknown_authors.get(index)
+        if authors is None:
+            authors = self._read_authors(self._graph.get_step(commit, first_parent=before))
+            # A later reader may have the evidence that this one lacks.
+            is_known = all(change.persons for changes in authors.values() for change in changes)
+            (self._log.authors if is_known else self._unknown_authors)[index] = authors
+        known = authors.get(path)
         return known or [InputChange(commit, (), (), self._verifier.policies.get(before))]
 
     def _read_authors(self, step: MainlineStep) -> Mapping[str, list[InputChange]]:
         policy, result = self._verifier.policies.get(step.first_parent), dict[str, list[InputChange]]()
-        has_consents = any(rule.threshold > 1 or rule.distinct for rule in policy.rules if rule.verbs & ORDINARY_VERBS)
+        has_consents = any(rule.threshold > 1 or rule.distinct for rule in policy.rules)
         evidence = self._verifier.scope.reviews.get(step.tip)
         writers = evidence.inspection.authors if evidence and evidence.inspection else ()
         for commit in (*step.merged, step.tip):
@@ -181,8 +252,7 @@ class InputHistoryReader:
         links, path = self._store.links(commit), self._request.policy_path
         if len(links.parents) == 1:
             return {item.path for item in diff_trees(self._store, self._store.links(links.parents[0]).tree, links.tree)}
-        documents = BlobDocuments(self._store, cache=self._cache.documents, policy_path=path)
         changes = list_merge_changes(
-            self._store, parents=links.parents, tree=links.tree, documents=documents, policy_path=path
+            self._store, parents=links.parents, tree=links.tree, documents=self._documents, policy_path=path
         )
         return {item.path for item in changes}

@@ -7,7 +7,7 @@ authorization.
 """
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
@@ -15,13 +15,14 @@ from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.documents.files.selection import is_document_name
 from gitops_ctl.documents.loader import Document, Loaded, LoadLimits
 from gitops_ctl.documents.revision_cache import DocumentCache
+from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import PathChange
 from gitops_ctl.git.tree_entries import TreeEntry
-from gitops_ctl.trust.changes.model import WHOLE, VerbFields
+from gitops_ctl.trust.changes.model import WHOLE, VerbFields, get_ruled_kind
 from gitops_ctl.trust.changes.moves import find_moves
 from gitops_ctl.trust.changes.verbs import find_verbs, get_authorized_fields
-from gitops_ctl.trust.policy.model import POLICY_KIND, TrustPolicy
+from gitops_ctl.trust.policy.model import POLICY_KIND, PolicyRule, TrustPolicy
 
 NO_BLOB = "0" * 40
 """The blob ID of a deleted file, also in a Consent."""
@@ -42,6 +43,7 @@ class ClassifiedChange:
         object: the document's identity; None for a file without documents.
         fields: JSON pointers of the changed fields. The empty pointer is the whole document.
         blob: the ID of the resulting file, or `NO_BLOB` if it is deleted.
+        is_upgrade: the rollout is written as an IOSXESoftwareUpgrade.
     """
 
     path: str
@@ -50,6 +52,11 @@ class ClassifiedChange:
     object: ObjectId | None = field(compare=False)
     fields: tuple[str, ...] = field(compare=False)
     blob: str
+    is_upgrade: bool = False
+
+    def find_rule(self, policy: TrustPolicy) -> PolicyRule | None:
+        """Return the rule that decides about the change."""
+        return policy.find_rule(path=self.path, verb=self.verb, kind=UPGRADE if self.is_upgrade else self.kind)
 
 
 class BlobDocuments:
@@ -123,7 +130,7 @@ class _ChangedFile:
     def kinds(self) -> Iterable[GroupKind | None]:
         """The kinds in either version, so that a rule by kind also covers a comment in such a file."""
         both = (*self.old.documents, *self.new.documents)
-        return dict.fromkeys(document.gvk.group_kind for document in both) or {None: None}
+        return dict.fromkeys(map(get_ruled_kind, both)) or {None: None}
 
 
 def _collect_errors(loaded: Loaded) -> set[tuple[ErrorCode, str, str, ObjectId | None]]:
@@ -150,10 +157,9 @@ def classify_changes(
     covered: set[str] = set()
     for path, kind, name, verbs in _diff_documents(changed, policy=policy):
         for verb, pointers in verbs.items():
-            identity = name if get_authorized_fields(kind, verb) is not None else None
-            changes.setdefault(
-                (path, verb, kind, identity), ClassifiedChange(path, verb, kind, name, pointers, blobs[path])
-            )
+            change = _mark_upgrade(ClassifiedChange(path, verb, kind, name, pointers, blobs[path]))
+            identity = name if get_authorized_fields(change.kind, verb) is not None else None
+            changes.setdefault((path, verb, kind, identity), change)
             covered.add(path)
     for item in changed:
         path = item.change.path
@@ -164,9 +170,13 @@ def classify_changes(
         elif path not in covered or item.needs_edit or item.adds_errors:
             verb = "edit" if item.change.new is not None else "delete"
             for file_kind in item.kinds:
-                whole = ClassifiedChange(path, verb, file_kind, None, (WHOLE,), blobs[path])
+                whole = _mark_upgrade(ClassifiedChange(path, verb, file_kind, None, (WHOLE,), blobs[path]))
                 changes.setdefault((path, verb, file_kind, None), whole)
     return tuple(sorted(changes.values(), key=lambda change: change.path))
+
+
+def _mark_upgrade(change: ClassifiedChange) -> ClassifiedChange:
+    return replace(change, kind=ROLLOUT, is_upgrade=True) if change.kind == UPGRADE else change
 
 
 def _diff_documents(
@@ -180,7 +190,7 @@ def _diff_documents(
             verbs = find_verbs(*(side[1].tree_with_nulls if side else None for side in (before, after)))
             present = after or before
             assert present is not None
-            group_kind, identity = present[1].gvk.group_kind, present[1].id
+            group_kind, identity = get_ruled_kind(*(side[1] for side in (before, after) if side)), present[1].id
             if before and after and before[0] != after[0]:
                 moved = dict(verbs)
                 moved.setdefault("edit", (WHOLE,))

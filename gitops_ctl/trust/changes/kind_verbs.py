@@ -17,13 +17,12 @@ from typing import Final
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.documents.pointer import format_pointer
-from gitops_ctl.documents.single_upgrade import UPGRADE
+from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
 from gitops_ctl.trust.changes.config_verbs import CONFIG_VERBS, IOSXE_CONFIG
 from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG, find_controller_config_verbs
 from gitops_ctl.trust.changes.model import WHOLE, KindVerbs, VerbFields, get_value, is_same_json
 
 TALOS_CLUSTER: Final = GroupKind("ichor.maesh.dev", "TalosCluster")
-ROLLOUT: Final = GroupKind("ops.cisco.vk", "IOSXESoftwareRollout")
 DEVICE: Final = GroupKind("cisco.vk", "CiscoDevice")
 NETWORK_CONTROLLER: Final = GroupKind("cisco.vk", "NetworkController")
 TOPOLOGY_SOURCE: Final = GroupKind("worker.gpustack.ai", "TopologySource")

@@ -5,8 +5,11 @@ from dataclasses import dataclass, field
 from typing import TypeAlias
 
 from gitops_ctl.core.canonical import canonical_json
+from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, JsonValue
+from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import parse_pointer
+from gitops_ctl.documents.single_upgrade import UPGRADE
 
 VerbFields: TypeAlias = Mapping[str, tuple[str, ...]]
 """The JSON pointers that require each verb. The empty pointer is the whole document."""
@@ -36,6 +39,11 @@ class KindVerbs:
     authorizes: VerbFields = field(default_factory=dict)
     fields: tuple[tuple[str, str], ...] = ()
     markers: tuple[str, ...] = ()
+
+
+def get_ruled_kind(*versions: Document) -> GroupKind:
+    """Return the kind that selects the rule for a change: an upgrade, if no version is written as a rollout."""
+    return UPGRADE if all(version.is_converted for version in versions) else versions[0].id.group_kind
 
 
 def is_same_json(left: JsonValue, right: JsonValue) -> bool:

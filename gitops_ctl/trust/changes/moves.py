@@ -10,6 +10,7 @@ from typing import TypeAlias
 
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.trust.changes.config_verbs import DIRECTORY_BOUND_VERBS
+from gitops_ctl.trust.changes.model import get_ruled_kind
 from gitops_ctl.trust.changes.verbs import find_verbs
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 
@@ -40,7 +41,7 @@ def _has_same_requirements(policy: TrustPolicy, paths: tuple[str, str], *, old: 
     verbs = {*find_verbs(old.tree, None), *find_verbs(None, old.tree), *find_verbs(None, new.tree)} - {"edit"}
     if verbs & DIRECTORY_BOUND_VERBS and len({path.rpartition("/")[0] for path in paths}) > 1:
         return False
-    kind = new.gvk.group_kind
+    kind = get_ruled_kind(old, new)
     return all(
         len({_get_requirements(policy.find_rule(path=path, verb=verb, kind=kind), verb) for path in paths}) == 1
         for verb in verbs

@@ -10,6 +10,7 @@ from datetime import datetime
 from gitops_ctl.api.names import GROUP
 from gitops_ctl.core.canonical import digest_bytes, digest_lines
 from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
 from gitops_ctl.trust.policy.globs import Glob
 from gitops_ctl.trust.policy.keys import KeyRing
 
@@ -49,10 +50,10 @@ class PolicyRule:
         object.__setattr__(self, "text", text)
 
     def matches(self, *, path: str, verb: str, kind: GroupKind | None) -> bool:
-        """Return True if the rule applies to the verb, path and kind."""
+        """Return True if the rule applies to the verb, path and kind. A rule for rollouts covers single upgrades."""
         if verb not in self.verbs:
             return False
-        if self.kinds is not None and kind not in self.kinds:
+        if self.kinds is not None and kind not in self.kinds and not (kind == UPGRADE and ROLLOUT in self.kinds):
             return False
         return self.paths is None or any(glob.matches(path) for glob in self.paths)
 

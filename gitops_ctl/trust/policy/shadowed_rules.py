@@ -1,4 +1,4 @@
-"""Find rules that never apply, because an earlier rule always matches first or no document has their kind.
+"""Find rules that never apply, because an earlier rule always matches first.
 
 Only shadowing that is evident from the patterns is reported, so there are no false warnings. It rejects no commit.
 """
@@ -6,8 +6,7 @@ Only shadowing that is evident from the patterns is reported, so there are no fa
 from collections.abc import Iterable, Iterator
 from typing import Final
 
-from gitops_ctl.documents.single_upgrade import UPGRADE
-from gitops_ctl.trust.changes.kind_verbs import ROLLOUT
+from gitops_ctl.documents.single_upgrade import ROLLOUT, UPGRADE
 from gitops_ctl.trust.policy.globs import Glob
 from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
 
@@ -18,10 +17,6 @@ _EVERYWHERE: Final = (Glob("**"),)
 def find_ineffective_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str, str]]:
     """Yield each rule that does not apply as it is written, with a message and a hint."""
     yield from ((rule, message, _HINT) for rule, message in find_shadowed_rules(policy))
-    for rule in policy.rules:
-        if rule.kinds is not None and UPGRADE in rule.kinds and ROLLOUT not in rule.kinds:
-            message = f"{rule} never applies to an {UPGRADE.kind}, which is read as a rollout"
-            yield rule, message, f"name {ROLLOUT} in kinds, or select the files by paths"
 
 
 def find_shadowed_rules(policy: TrustPolicy) -> Iterator[tuple[PolicyRule, str]]:
@@ -39,7 +34,8 @@ def list_wider_rules(rule: PolicyRule, others: Iterable[PolicyRule]) -> list[Pol
 
 
 def _covers(wide: PolicyRule, narrow: PolicyRule) -> bool:
-    if wide.kinds is not None and (narrow.kinds is None or not narrow.kinds <= wide.kinds):
+    covered = wide.kinds | {UPGRADE} if wide.kinds is not None and ROLLOUT in wide.kinds else wide.kinds
+    if covered is not None and (narrow.kinds is None or not narrow.kinds <= covered):
         return False
     return all(
         any(_contains(pattern, glob) for pattern in wide.paths or _EVERYWHERE) for glob in narrow.paths or _EVERYWHERE

@@ -70,7 +70,7 @@ def authorize_change(
     Raises:
         CommitRefused: PATH_NOT_AUTHORISED. The message names the unmet condition.
     """
-    rule = view.policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
+    rule = change.find_rule(view.policy)
     denial = _Denial(change, view=view, rule=rule, commit=commit)
     if rule is None:
         raise denial.build("no policy rule grants this verb here", hint=_format_rule_hint(change))

@@ -416,7 +416,7 @@ class CommitVerifier:
         if len(principal.persons) < 2:
             return next(iter(principal.persons), "")
         policy = principal.views[-1].policy
-        rule = policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
+        rule = change.find_rule(policy)
         eligible = [person for person in principal.persons if rule is not None and policy.has_role(person, rule.roles)]
         if rule is not None and rule.is_distinct(change.verb):
             authors = self.find_authors(raw, principal=principal, step=step, change=change).persons

@@ -131,7 +131,7 @@ def _describe_rules(changes: Collection[ClassifiedChange], *, policy: TrustPolic
     """Describe each applicable rule: the changes it covers and the reviewers it requires."""
     changes_by_requirement: dict[str, list[str]] = {}
     for change in changes:
-        rule = policy.find_rule(path=change.path, verb=change.verb, kind=change.kind)
+        rule = change.find_rule(policy)
         if rule is None:
             requirement = "no rule grants it"
         else:

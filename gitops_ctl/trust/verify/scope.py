@@ -21,6 +21,7 @@ class VerificationScope:
         revoked: revocations that are newer than the parents' policies.
         reviews: the forge's review evidence, by merge commit.
         drafts: who is about to sign each unsigned draft. Only `report_history`, which accepts nothing, sets it.
+        is_accepted: the commits were accepted before, so the rules under which an earlier release did that count too.
     """
 
     root: str
@@ -30,6 +31,7 @@ class VerificationScope:
     revoked: tuple[Revocation, ...] = ()
     reviews: Mapping[str, ReviewEvidence] = field(default_factory=dict)
     drafts: Mapping[str, Signer] = field(default_factory=dict)
+    is_accepted: bool = False
 
     def get_inspected(self, merge: str) -> ReviewEvidence | None:
         """Return the evidence of a merge if it includes the inspection that an adoption needs."""

@@ -58,6 +58,18 @@ def a_full_controller() -> dict[str, Any]:
         capabilities=[{"name": "health", "supported": True, "message": "ok"}],
         netAsCode={"format": "netascode-demo", "stripe": "demo", "modelVersions": ["1"], "sections": ["sites"]},
         worker={"name": "campus-controller-worker", "deploymentName": "campus-controller-worker", "readyReplicas": 1},
+        grants={
+            "generation": 1,
+            "configs": [
+                {
+                    "name": "campus",
+                    "state": "Waiting",
+                    "message": "differs",
+                    "specDigest": DIGEST,
+                    "sourceDigest": DIGEST,
+                }
+            ],
+        },
         conditions=[a_condition()],
     )
 

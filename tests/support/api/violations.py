@@ -210,6 +210,7 @@ def _source_status() -> dict[str, Any]:
             "root": COMMIT,
             "policyPath": ".gitops-ctl/trust.yaml",
             "usedPin": OTHER_COMMIT,
+            "authoritySince": OTHER_COMMIT,
             "verifierVersion": "1",
             "at": MOMENT,
             "reviewEvidence": [{**evidence, "reviewers": [reviewer], "inspection": inspection}],

@@ -96,6 +96,7 @@ def a_full_config() -> dict[str, Any]:
             "allowUnconfirmedWrites": True,
             "needsSlot": True,
             "restore": "Released",
+            "siblingKeys": ["ntp"],
             "halt": {
                 **{"digest": DIGEST, "commit": COMMIT, "config": "campus/access-2", "content": DIGEST},
                 **{"result": "RolledBack", "reason": "NotConfirmed", "at": MOMENT},

@@ -42,8 +42,8 @@ OURS = {
     *("TokenRejected", "ForbiddenOrMissing", "RepositoryUnavailable", "RedirectRefused", "AnswerRefused"),
     *("ForgeUnavailable", "ForgeRateLimited", "ForgeRefused", "PullRequestExists", "NoDifference"),
     *("HeadMissing", "BaseMissing", "NotOffered"),
-    "CheckEnded",
     *("HelmValuesRefused", "RestoreUnreviewed"),
+    *("CheckEnded", "AuthorityMissing"),
     *("ProxyInvalid", "ProxyFailed", "NotificationsInvalid", "NotificationFailed"),
     *("RemoteUnavailable", "DecryptionFailed", "RenderNotAuthorized", "RenderFailed", "RenderUnstable", "WindowClosed"),
     *(

@@ -4,6 +4,7 @@
 Every commit here is accepted by the verifier, so only the Sync can refuse its effect.
 """
 
+import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -39,6 +40,7 @@ from tests.support.render.inputs import (
 )
 from tests.support.trust.recovery import ratify
 from tests.support.trust.scenario import URL, TrustScenario, usual_team
+from tests.support.trust.sites import a_source
 
 KUSTOMIZE: Any = {"kustomize": {}}
 DENIED = ErrorCode.RENDER_NOT_AUTHORIZED
@@ -116,7 +118,9 @@ class Site:
         state = build_desired_state(
             result.documents, sync_scope=scope, provenance=provenance, is_namespaced=lambda _: True
         )
-        guarded = replace(state, guard=RenderGuard(result.find_denial, result.plain_names))
+        guarded = replace(
+            state, guard=RenderGuard(result.find_denial, result.plain_names, unauthorized=result.unauthorized)
+        )
         state = hold_unauthorized(guarded, self.entries, prunes=True)
         kept = {name: entry for name, entry in self.entries.items() if name in state.declared_ids or not state.complete}
         applied = {
@@ -347,3 +351,14 @@ def test_a_rejected_commit_lends_no_authority_to_the_recovery(tmp_path: Path) ->
     repo.commit({"app/kustomization.yaml": kustomization("role.yaml", patches=[WIDEN])}, signer=team["ann"])
     ratify(repo, base, signer=team["ann"], files={POLICY_PATH: build_policy()})
     assert site.apply() == {"role": DENIED}
+
+
+def test_a_render_brings_no_trust_root_from_someone_without_trust(tmp_path: Path) -> None:
+    site = begin(tmp_path, APP)
+    source = json.dumps(a_source("own"))
+    files = {
+        "base/own.yaml": source,
+        "app/kustomization.yaml": kustomization("role.yaml", "../base/own.yaml", "map.yaml"),
+    }
+    assert site.commit("ann", files)["own"] is ErrorCode.AUTHORITY_MISSING
+    assert site.commit("adm", message="reviewed\n\nEndorse-Input: .") == {}

@@ -15,7 +15,9 @@ from gitops_ctl.trust.verify.first_seen import FirstSeen
 
 NOW = datetime(2026, 11, 30, 8, 0, tzinfo=UTC)
 ROOT, OLD, NEW = "0" * 40, "a" * 40, "b" * 40
-BEFORE = Acceptance(OLD, "", "sha256:p1", "sha256:k1", ROOT, VERIFIER_VERSION, NOW - timedelta(days=1))
+BEFORE = Acceptance(
+    OLD, "", "sha256:p1", "sha256:k1", ROOT, VERIFIER_VERSION, NOW - timedelta(days=1), authority_since=ROOT
+)
 REQUEST = RangeRequest(
     url="https://git.example.net/network.git",
     ref="refs/heads/main",
@@ -44,7 +46,7 @@ def record(before: Acceptance | None, verdict: RangeVerdict, request: RangeReque
 
 
 def test_an_accepted_tip_becomes_the_record_with_our_own_time() -> None:
-    result = Acceptance(NEW, "", "sha256:p2", "sha256:k2", ROOT, VERIFIER_VERSION, NOW)
+    result = Acceptance(NEW, "", "sha256:p2", "sha256:k2", ROOT, VERIFIER_VERSION, NOW, authority_since=ROOT)
     assert record(BEFORE, VERDICT) == result
 
 
@@ -112,7 +114,11 @@ def test_what_is_asked_names_everything_that_the_record_was_accepted_under() -> 
     assert (asked.ref, asked.tip, asked.tag) == ("refs/tags/v1", NEW, "8" * 40)
     assert (asked.accepted, asked.accepted_tag) == (OLD, "7" * 40)
     assert (asked.accepted_root, asked.accepted_key_set_digest) == (ROOT, "sha256:k1")
-    assert asked.accepted_verifier_version == VERIFIER_VERSION
+    assert (asked.accepted_verifier_version, asked.authority_since) == (VERIFIER_VERSION, ROOT)
+    # The record of an earlier release fixes the commit above which authority is audited.
+    earlier = replace(facts, accepted=replace(BEFORE, authority_since=""))
+    asked = build_range_request(source, snapshot=earlier, tip=RemoteTip(NEW, "8" * 40), url=REQUEST.url, now=NOW)
+    assert record(earlier.accepted, VERDICT, asked).authority_since == OLD
 
 
 @pytest.mark.parametrize(("version", "is_new"), [("6", False), (VERIFIER_VERSION, True)])

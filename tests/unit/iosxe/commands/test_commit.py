@@ -16,6 +16,7 @@ from gitops_ctl.iosxe.explain.forecast import PlannedWrite, forecast_obstacles
 from gitops_ctl.iosxe.plan.notes import SAVE_NOTE
 from tests.support.iosxe.nac_checkout import DEVICES, GROUP, NacCheckout, build_config
 from tests.support.trust.scenario import DEFAULT_RULES, POLICY_PATH, usual_team
+from tests.support.trust.sites import a_source
 
 RULES = [
     *DEFAULT_RULES,
@@ -231,3 +232,30 @@ def test_consents_and_opt_ins_are_foreseen(old, new, mode, opted_in, expected):
     device = {"spec": {"address": "192.0.2.1", "allowUnconfirmedWrites": opted_in}}
     write = PlannedWrite(before, after, compare_specs(before, after), {"status": {"transactionMode": mode}}, device)
     assert [obstacle.reason for obstacle in forecast_obstacles(write)] == expected
+
+
+@pytest.mark.slow
+def test_data_from_someone_who_may_not_change_a_device_is_not_resolved_onto_it(repo):
+    def commit_as(name, message):
+        repo.sign_as(name)
+        repo.git("commit", "-qS", "--allow-empty", "-am", message)
+        repo.sign_as("ann")
+
+    repo.commit("--enforce")
+    rules = [{"paths": ["site/**"], "verbs": ["edit"], "roles": ["enforcer"]}, *RULES]
+    repo.checkout.write({POLICY_PATH: usual_team().policy(ROLES, rules=rules)})
+    commit_as("adm", "Reserve the devices")
+    repo.checkout.edit(GROUP, "staff", "guests")
+    commit_as("bob", "Change only the data")
+    repo.checkout.edit(GROUP, "ids: [20]", "ids: [30]")
+    assert "GC1047" in repo.refuse("--yes").err
+    commit_as("ann", f"Reviewed\n\nEndorse-Input: {GROUP}")
+    repo.commit()
+    assert "guests" in repo.git("show", "HEAD:site/sw2.yaml")
+
+
+@pytest.mark.slow
+def test_a_document_that_will_be_held_is_named_before_the_signature(repo):
+    repo.checkout.write({"site/source.yaml": json.dumps(a_source("own"))})
+    repo.git("add", "site/source.yaml")
+    assert "without the verb trust" in repo.commit().err

@@ -258,17 +258,56 @@ def test_after_a_restart_a_grant_stands_and_counts_until_its_source_is_read():
     [
         ({"vlan", "system"}, {}, "Conflict"),
         ({"system"}, {}, "Canary"),
-        ({"system"}, {"keys": frozenset({"vlan"}), "problem": "differs"}, "Conflict"),
+        ({"system"}, {"keys": frozenset({"vlan"}), "drift_policy": "revert", "problem": "differs"}, "Conflict"),
+        ({"vlan"}, {"keys": frozenset({"system"}), "drift_policy": "revert", "problem": "differs"}, "Canary"),
+        ({"vlan"}, {"keys": frozenset({"vlan"}), "drift_policy": "report", "problem": "differs"}, "Canary"),
         ({"vlan"}, {"file": "", "problem": "no Sync"}, "Canary"),
     ],
-    ids=["overlap", "disjoint", "key removed with kubectl", "older one not from Git"],
+    ids=[
+        "overlap",
+        "disjoint",
+        "key removed with kubectl",
+        "key added with kubectl",
+        "enforced with kubectl",
+        "older one not from Git",
+    ],
 )
 def test_the_younger_of_two_objects_with_a_common_key_waits(older, declared, reason):
     fleet = Fleet()
     fleet.add("a", device="one", created="2026-01-02T00:00:00Z")
-    fleet.add("b", device="one", keys=frozenset(older), drift_policy="report")
+    fleet.add("b", device="one", keys=frozenset(older), plan=None)
     fleet.declare("b", **declared)
     assert fleet.reconcile()[0] == reason
+
+
+def test_an_object_keeps_its_key_against_an_older_one_that_reports_or_adds_it_later():
+    fleet = Fleet()
+    fleet.add("a", device="one", created="2026-01-02T00:00:00Z")
+    fleet.add("b", device="one", keys=frozenset({"system"}), plan=None)
+    fleet.add("c", device="one", drift_policy="report")
+    assert fleet.reconcile() == ["Canary", "PlanPending", "Conflict"]
+    fleet.apply_commit("b", SECOND, keys=frozenset({"vlan"}))
+    assert fleet.reconcile() == ["Canary", "Conflict", "Conflict"]
+    fleet.apply_commit("a", SECOND)
+    assert fleet.reconcile() == ["Canary", "Conflict", "Conflict"]
+
+
+@pytest.mark.parametrize(
+    ("policy", "declared", "left"),
+    [
+        ("revert", {"commit": SECOND}, ("ntp",)),
+        ("report", {}, ("ntp",)),
+        ("report", {"commit": SECOND}, None),
+        ("revert", {"file": "", "problem": "no Sync"}, None),
+    ],
+    ids=["enforced", "moved in one commit", "reports", "not from Git"],
+)
+def test_a_key_is_left_only_to_a_sibling_with_the_same_authority(policy, declared, left):
+    fleet = Fleet("a")
+    fleet.add("b", device="a", keys=frozenset({"ntp"}), drift_policy=policy)
+    fleet.declare("b", **declared)
+    fleet.reconcile()
+    assert fleet.grant("a").sibling_keys == left
 
 
 def test_a_device_must_exist_and_belong_to_the_fleet():

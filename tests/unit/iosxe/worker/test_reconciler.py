@@ -179,13 +179,26 @@ def test_a_key_that_moves_to_another_object_stays_on_the_device(tmp_path):
         await rig.wait_for_reason("InSync")
         writes = rig.count_writes()
         await rig.declare(build_vlans(10), name="vlans", grant=False)
-        await rig.declare(NTP)
+        await rig.declare(NTP, grant=False)
+        await rig.grant(siblingKeys=["vlan"])
         await rig.wait_for_reason("InSync")
         await rig.grant(name="vlans")
         await rig.wait_for_reason("InSync", name="vlans")
         assert rig.count_writes() == writes
         await rig.declare({}, name="vlans")
         await rig.wait_for_reason("InSync", name="vlans")
+        assert rig.read_vlans() == {}
+
+    run_with_worker(tmp_path, scenario)
+
+
+def test_guarantee_02_an_object_that_git_does_not_declare_cancels_no_removal(tmp_path):
+    async def scenario(rig):
+        await rig.declare({**build_vlans(10), **NTP})
+        await rig.wait_for_reason("InSync")
+        await rig.declare(build_vlans(20), name="trial", grant=False)
+        await rig.declare(NTP)
+        await rig.wait_for_reason("InSync")
         assert rig.read_vlans() == {}
 
     run_with_worker(tmp_path, scenario)

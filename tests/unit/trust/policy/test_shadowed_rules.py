@@ -55,9 +55,9 @@ def test_trust_show_does_not_call_its_commit_the_root(tmp_path, capsys) -> None:
 UPGRADE, ROLLOUT = "IOSXESoftwareUpgrade.ops.cisco.vk", "IOSXESoftwareRollout.ops.cisco.vk"
 
 
-@pytest.mark.parametrize("command", ["check", "trust show"])
-@pytest.mark.parametrize(("kinds", "warns"), [([UPGRADE, "Secret"], True), ([UPGRADE, ROLLOUT], False)])
-def test_a_rule_for_upgrades_must_name_rollouts(tmp_path, monkeypatch, capsys, command, kinds, warns) -> None:
-    monkeypatch.chdir(TrustScenario.begin(tmp_path / "repo", policy_with({"kinds": kinds})).repo.path)
-    assert run(command.split()) == 0
-    assert ("never applies to an IOSXESoftwareUpgrade" in "".join(capsys.readouterr())) is warns
+@pytest.mark.parametrize(("first", "second", "warns"), [(ROLLOUT, UPGRADE, True), (UPGRADE, ROLLOUT, False)])
+def test_a_rule_for_rollouts_shadows_one_for_upgrades(tmp_path, monkeypatch, capsys, first, second, warns) -> None:
+    policy = policy_with({"kinds": [first]}, {"kinds": [second]})
+    monkeypatch.chdir(TrustScenario.begin(tmp_path / "repo", policy).repo.path)
+    assert run(["check"]) == 0
+    assert ("never applies" in "".join(capsys.readouterr())) is warns

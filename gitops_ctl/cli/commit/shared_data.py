@@ -1,0 +1,76 @@
+"""Keep a commit from carrying someone else's change of the data to a device that they may not change (ADR 47).
+
+Devices get only resolved files. Data that was committed without them would otherwise reach a device under the
+signature of whoever resolves next.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
+from functools import cache, partial
+
+from gitops_ctl.cli.nac.trees import ResolveTarget, open_commit_tree
+from gitops_ctl.cli.nac.updates import DirectoryUpdate, ResolveCache, plan_update
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import Refused
+from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.trust.attribution.input_audit import ENDORSE_TRAILER, is_at_least_as_strict, is_change_allowed
+from gitops_ctl.trust.attribution.input_history import InputHistoryCache, InputHistoryReader
+from gitops_ctl.trust.chain import RangeRequest
+from gitops_ctl.trust.changes.config_verbs import IOSXE_CONFIG
+from gitops_ctl.trust.lru import LruCache
+from gitops_ctl.trust.policy.cache import PolicyReader
+from gitops_ctl.trust.policy.model import PolicyRule, TrustPolicy
+
+
+def require_authorized_data(store: ObjectStore, request: RangeRequest, updates: Sequence[DirectoryUpdate]) -> None:
+    """Refuse if an enforced file changes because of an earlier commit by someone who may not edit it."""
+    policy = PolicyReader(store, path=request.policy_path, cache=LruCache(1)).get(request.tip)
+    for update in updates:
+        by_rule: dict[PolicyRule | None, list[str]] = {}
+        for file in update.files:
+            if file.drift_policy == "revert" and file.path in update.plan.changed:
+                by_rule.setdefault(_list_rules(file.path, policy)[0], []).append(file.path)
+        for rule, files in by_rule.items():
+            if not all(is_at_least_as_strict(policy, path, [rule]) for path in update.project.input_files):
+                for message, path in _find_foreign_changes(store, request, update, files):
+                    hint = f"revert that commit, or review it and commit the trailer `{ENDORSE_TRAILER}: {path}`"
+                    raise Refused(message, code=ErrorCode.AUTHORITY_MISSING, hint=hint)
+
+
+def _list_rules(file: str, policy: TrustPolicy) -> list[PolicyRule | None]:
+    return [policy.find_rule(path=file, verb="edit", kind=IOSXE_CONFIG)]
+
+
+def _find_foreign_changes(
+    store: ObjectStore, request: RangeRequest, update: DirectoryUpdate, files: Collection[str]
+) -> Iterator[tuple[str, str]]:
+    """Walk back for as long as one of the files, which have the same rule, was out of date."""
+    resolve = cache(partial(_resolve, store, update.target, ResolveCache()))
+    stale = resolve(request.tip).keys() & files
+    if not stale:
+        return
+    history = InputHistoryCache().open(store, request=request, commit=request.tip)
+    for step, path in _list_input_changes(history, update):
+        before, after = map(resolve, history.get_step(step))
+        stale &= after.keys()
+        if not stale:
+            return
+        for file in sorted(file for file in stale if before.get(file) != after[file]):
+            for change in history.list_authors(step, path):
+                if not is_change_allowed(change, "edit", partial(_list_rules, file), newest=history.policy):
+                    who = ", ".join(change.persons) or "someone whom only the forge knows"
+                    yield (
+                        f"{who} changed {path} in {change.commit[:12]}, which alters {file}, and may not edit that file",
+                        path,
+                    )
+
+
+def _list_input_changes(history: InputHistoryReader, update: DirectoryUpdate) -> list[tuple[int, str]]:
+    """Return the changes of the data, newest first. A file that was deleted beside an input may have been one."""
+    directories = {path.rpartition("/")[0] for path in update.project.input_files}
+    paths = (path for path in history.paths if path.rpartition("/")[0] in directories)
+    return sorted(((step, path) for path in paths for step, _ in history.list_new(path)), reverse=True)
+
+
+def _resolve(store: ObjectStore, target: ResolveTarget, known: ResolveCache, commit: str) -> dict[str, bytes]:
+    """Return what the out-of-date files of a commit would become."""
+    return dict(plan_update(open_commit_tree(store, commit).files, target, known).plan.changed)

@@ -1,0 +1,279 @@
+"""The authority that a document needs because it decides whether, where or what something else writes. No I/O.
+
+The verifier authorizes a change by its own file and kind. This module adds what the document reaches.
+"""
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cached_property, partial
+from typing import Final
+
+from gitops_ctl.api.names import CISCO_GROUP, CONSENT_ANNOTATIONS, GROUP, POLICY_PATH
+from gitops_ctl.core.canonical import canonical_json, digest_lines
+from gitops_ctl.core.ids import GroupKind
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.documents.check.sync_paths import SYNC, SyncPathIndex, find_sync_paths
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.single_upgrade import ROLLOUT
+from gitops_ctl.trust.changes.config_verbs import DIRECTORY_BOUND_VERBS, IOSXE_CONFIG
+from gitops_ctl.trust.changes.controller_verbs import NETWORK_CONTROLLER_CONFIG
+from gitops_ctl.trust.changes.kind_verbs import CONFIG_MAP, DEVICE, NETWORK_CONTROLLER
+from gitops_ctl.trust.changes.model import get_ruled_kind
+from gitops_ctl.trust.changes.verbs import find_verbs
+
+GIT_SOURCE: Final = GroupKind(GROUP, "GitSource")
+SECRET: Final = GroupKind("", "Secret")
+PAUSED: Final = ("spec", "paused")
+"""Setting this field stops writes, which needs no authority."""
+
+_CONFIG_SECRET_TYPE: Final = "config.cisco.vk/secret"  # noqa: S105  a type name
+_NAMESPACE: Final = GroupKind("", "Namespace")
+_CRD: Final = GroupKind("apiextensions.k8s.io", "CustomResourceDefinition")
+_RBAC_GROUP: Final = "rbac.authorization.k8s.io"
+_ACCESS_KINDS: Final = frozenset(
+    {_NAMESPACE, GroupKind("", "ServiceAccount"), GroupKind(_RBAC_GROUP, "Role"), GroupKind(_RBAC_GROUP, "RoleBinding")}
+)
+"""They decide whether the Syncs and workers of a namespace may do their work."""
+DECIDING_KINDS: Final = _ACCESS_KINDS | {SYNC, GIT_SOURCE, SECRET, CONFIG_MAP, _CRD, DEVICE, NETWORK_CONTROLLER}
+_DEVICE_ACCESS: Final = (
+    *("address", "port", "netconfPort", "jumpHost", "tls", "gnoi", "xe"),
+    *("username", "credentialSecretRef"),
+)
+_SYNC_TUNING: Final = frozenset({"interval", "timeout", "wait", "healthChecks", "dryRun", "prune"})
+"""Fields of a Sync that select no document and no destination. A removal needs its own verbs."""
+_CREATION_VERBS: Final = {DEVICE: "topology", NETWORK_CONTROLLER: "endpoint", ROLLOUT: "plan", GIT_SOURCE: "trust"}
+_CONFIG_KINDS: Final = (IOSXE_CONFIG, NETWORK_CONTROLLER_CONFIG)
+_INDEXED_KINDS: Final = DECIDING_KINDS | {*_CONFIG_KINDS, ROLLOUT}
+
+Fields = Mapping[tuple[str, ...], bytes]
+"""The values of a document that decide something, by their steps. A list is one value."""
+
+
+@dataclass(frozen=True, slots=True)
+class Need:
+    """A verb that the authors of a document must have.
+
+    Attributes:
+        path: the file whose rule counts. Without a `kind`, a directory in which every rule for the verb counts.
+        reason: what the document decides, for messages.
+        write: the other document that causes the need. Whoever later made `is_in_force` true for it has accepted the
+            document as it was then.
+    """
+
+    verb: str
+    kind: GroupKind | None
+    path: str
+    reason: str
+    write: Document | None = None
+    is_in_force: Callable[[JsonObject], bool] = bool
+
+
+def is_enforced(obj: JsonObject) -> bool:
+    """Return True for an IOSXEConfig or a NetworkControllerConfig that writes."""
+    if get_str(obj, "kind") == IOSXE_CONFIG.kind:
+        return get_str(obj, "spec", "driftPolicy") == "revert"
+    return get_str(obj, "kind") == NETWORK_CONTROLLER_CONFIG.kind and get_str(obj, "spec", "mode") == "apply"
+
+
+def list_deciding_fields(document: Document) -> Fields:
+    """Return the values whose authors need the document's authority."""
+    kind, tree = document.id.group_kind, document.tree_with_nulls
+    spec = get_object(tree, "spec")
+    if kind == DEVICE:
+        return dict(_flatten({name: spec[name] for name in _DEVICE_ACCESS if name in spec}, ("spec",)))
+    if kind == SYNC:
+        tree = {**tree, "spec": {name: value for name, value in spec.items() if name not in _SYNC_TUNING}}
+    if kind == NETWORK_CONTROLLER:
+        return {PAUSED: b"true"} if spec.get("paused") is True else {}
+    return {
+        steps: value
+        for steps, value in _flatten(tree, ())
+        if steps[-1] not in CONSENT_ANNOTATIONS or steps[0] != "metadata"
+    }
+
+
+def digest_device_access(obj: JsonObject) -> str:
+    """Return a digest of which chassis a CiscoDevice is, and how it is reached. Empty values count as omitted."""
+    spec = get_object(obj, "spec")
+    fields = _flatten({name: spec.get(name) for name in (*_DEVICE_ACCESS, "physicalIdentity")}, ())
+    return digest_lines([f"{steps} {value!r}" for steps, value in fields if value not in (b"null", b'""', b"{}")])
+
+
+def _flatten(value: JsonValue, steps: tuple[str, ...]) -> Iterator[tuple[tuple[str, ...], bytes]]:
+    if isinstance(value, Mapping) and value:
+        for name, child in value.items():
+            yield from _flatten(child, (*steps, name))
+    else:
+        yield steps, canonical_json(value)
+
+
+class WriteIndex:
+    """Finds the writes of one revision that a document decides about."""
+
+    def __init__(self, documents: Iterable[Document] = (), *, policy_path: str = POLICY_PATH) -> None:
+        self._policy_path = policy_path
+        self._by_kind: dict[GroupKind, list[Document]] = {}
+        for document in documents:
+            if document.id.group_kind in _INDEXED_KINDS:
+                self._by_kind.setdefault(document.id.group_kind, []).append(document)
+
+    def list_candidates(self) -> Iterator[Document]:
+        """Yield the revision's documents of the kinds that can have needs."""
+        return self._list_documents(*sorted(DECIDING_KINDS))
+
+    def list_enforced(self) -> Iterator[Document]:
+        """Yield the revision's configs that write."""
+        return (config for config in self._list_documents(*_CONFIG_KINDS) if is_enforced(config.tree))
+
+    def list_needs(self, document: Document, *, namespace: str = "") -> Sequence[Need]:
+        """Return what the authors of a document need. `namespace` is its default, if that is known."""
+        kind = document.id.group_kind
+        if kind == GIT_SOURCE:
+            return [Need("trust", GroupKind(GROUP, "TrustPolicy"), self._policy_path, "it brings its own trust root")]
+        if kind == DEVICE:
+            return [Need("topology", DEVICE, document.file, "it sets the address and the credentials of a device")]
+        if kind == SYNC:
+            return list(self._list_sync_needs(document))
+        if kind == _CRD and document.id.name.endswith((f".{GROUP}", f".{CISCO_GROUP}")):
+            return [Need("enforce", None, "", "it defines a kind that gitops-ctl acts on")]
+        return self._list_user_needs(document, namespace) if kind in DECIDING_KINDS else ()
+
+    def list_devices(self, config: Document) -> list[Document]:
+        """Return the documents that may be the CiscoDevice of an IOSXEConfig."""
+        named = self._devices.get(get_str(config.tree, "spec", "deviceRef", "name"), ())
+        return [device for device in named if _may_meet(device, config.id.namespace)]
+
+    @cached_property
+    def _devices(self) -> Mapping[str, Sequence[Document]]:
+        result: dict[str, list[Document]] = {}
+        for device in self._list_documents(DEVICE):
+            result.setdefault(device.id.name, []).append(device)
+        return result
+
+    def _list_user_needs(self, document: Document, namespace: str) -> Sequence[Need]:
+        kind = document.id.group_kind
+        namespace = document.id.name if kind == _NAMESPACE else document.id.namespace or namespace
+        if kind in _ACCESS_KINDS:
+            places = (namespace, "") if namespace else self._by_namespace
+            return [need for place in places for need in self._by_namespace.get(place, ())]
+        users = self._by_name.get((kind, document.id.name), ())
+        needs = [need for need in users if need.write is not None and _may_meet(need.write, namespace)]
+        if (
+            kind == SECRET
+            and get_str(document.tree, "type") == _CONFIG_SECRET_TYPE
+            and all(need.verb != "secret" for need in needs)
+        ):
+            # Otherwise a value could be put in place before the reference to it.
+            needs.append(Need("secret", IOSXE_CONFIG, document.file, "its values can be written to devices"))
+        return needs
+
+    def _list_documents(self, *kinds: GroupKind) -> Iterator[Document]:
+        return (document for kind in kinds for document in self._by_kind.get(kind, ()))
+
+    def _list_sync_needs(self, sync: Document) -> Iterator[Need]:
+        directory = find_sync_paths([sync])[0].directory
+        prefix = f"{directory}/".removeprefix("/")
+        yield Need("enforce", None, prefix, "it decides which files are applied, and where")
+        yield from (need for need in self._creations if need.write is not None and need.write.file.startswith(prefix))
+
+    @cached_property
+    def _creations(self) -> Sequence[Need]:
+        """What it takes to put each document under a Sync, which is the same as to point a Sync at it."""
+        needs = [
+            self._build_need(_CREATION_VERBS[item.id.group_kind], item, "it applies", bool)
+            for item in self._list_documents(*_CREATION_VERBS)
+        ]
+        for config in self._list_documents(*_CONFIG_KINDS):
+            for verb in sorted(DIRECTORY_BOUND_VERBS & find_verbs(None, config.tree).keys()):
+                needs.append(self._build_need(verb, config, "it applies", partial(_needs_verb, verb)))
+        return needs
+
+    @cached_property
+    def _by_namespace(self) -> Mapping[str, Sequence[Need]]:
+        result: dict[str, list[Need]] = {}
+        for config in self.list_enforced():
+            need = self._build_need("enforce", config, "it controls access to the namespace of", is_enforced)
+            for namespace in (
+                [config.id.namespace] if config.id.namespace else self.list_declared_targets(config) or [""]
+            ):
+                result.setdefault(namespace, []).append(need)
+        return result
+
+    @cached_property
+    def _by_name(self) -> Mapping[tuple[GroupKind, str], Sequence[Need]]:
+        result: dict[tuple[GroupKind, str], list[Need]] = {}
+        for kind, name, need in (*self._list_reference_needs(), *self._list_controller_needs()):
+            result.setdefault((kind, name), []).append(need)
+        return result
+
+    def _list_reference_needs(self) -> Iterator[tuple[GroupKind, str, Need]]:
+        verbs = {**_CREATION_VERBS, IOSXE_CONFIG: "secret"}
+        for user in self._list_documents(*verbs):
+            for kind, name in _list_references(user.tree):
+                # The CA of a controller goes with its configs.
+                if (user.id.group_kind, kind) != (NETWORK_CONTROLLER, CONFIG_MAP):
+                    is_used = partial(_refers_to, kind, name)
+                    yield kind, name, self._build_need(verbs[user.id.group_kind], user, "it is used by", is_used)
+
+    def _list_controller_needs(self) -> Iterator[tuple[GroupKind, str, Need]]:
+        for config in (item for item in self._list_documents(NETWORK_CONTROLLER_CONFIG) if is_enforced(item.tree)):
+            need = self._build_need("enforce", config, "it decides about the writes of", is_enforced)
+            name = get_str(config.tree, "spec", "controllerRef", "name")
+            yield NETWORK_CONTROLLER, name, need
+            if source := get_str(config.tree, "spec", "source", "configMapRef", "name"):
+                is_used = partial(_applies_source, source)
+                yield CONFIG_MAP, source, self._build_need("enforce", config, "it is applied by", is_used)
+            for controller in self._list_documents(NETWORK_CONTROLLER):
+                if controller.id.name == name and _may_meet(controller, config.id.namespace):
+                    yield CONFIG_MAP, get_str(controller.tree, "spec", "tls", "caConfigMapRef", "name"), need
+
+    def _build_need(self, verb: str, write: Document, reason: str, is_in_force: Callable[[JsonObject], bool]) -> Need:
+        if verb == "trust":
+            kind, path = GroupKind(GROUP, "TrustPolicy"), self._policy_path
+        else:
+            kind, path = get_ruled_kind(write), write.file
+        return Need(verb, kind, path, f"{reason} {write.id.kind} {write.id.name}", write, is_in_force)
+
+    def list_declared_targets(self, document: Document) -> set[str]:
+        """Return the target namespaces of the Syncs in Git that read a document. There may be other Syncs."""
+        return set(self._sync_paths.list_namespaces(document.file))
+
+    @cached_property
+    def _sync_paths(self) -> SyncPathIndex:
+        targets: dict[str, tuple[str, ...]] = {}
+        for directory, namespace, _ in find_sync_paths(self._list_documents(SYNC)):
+            targets[directory] = (*targets.get(directory, ()), namespace)
+        return SyncPathIndex(targets)
+
+
+def _may_meet(document: Document, namespace: str) -> bool:
+    """An empty namespace can become any."""
+    return not document.id.namespace or namespace in ("", document.id.namespace)
+
+
+def _list_references(obj: JsonObject) -> set[tuple[GroupKind, str]]:
+    """Return the Secrets and ConfigMaps that a spec names. Every such field is called after its kind."""
+    found, pending = set[tuple[GroupKind, str]](), list(get_object(obj, "spec").items())
+    while pending:
+        key, value = pending.pop()
+        if isinstance(value, Mapping) and key != "inline":
+            if key.lower().endswith(("secretref", "secretrefs", "secretsources")):
+                found.add((SECRET, get_str(value, "name")))
+            elif key.lower().endswith("configmapref"):
+                found.add((CONFIG_MAP, get_str(value, "name")))
+            pending += value.items()
+        elif isinstance(value, list | tuple):
+            pending += ((key, item) for item in value)
+    return found
+
+
+def _refers_to(kind: GroupKind, name: str, obj: JsonObject) -> bool:
+    return (kind, name) in _list_references(obj)
+
+
+def _applies_source(name: str, obj: JsonObject) -> bool:
+    return is_enforced(obj) and _refers_to(CONFIG_MAP, name, obj)
+
+
+def _needs_verb(verb: str, obj: JsonObject) -> bool:
+    return verb in find_verbs(None, obj)
