@@ -16,7 +16,6 @@ from gitops_ctl.api.names import (
     ANNOTATION_FIRST_UID,
     ANNOTATION_REQUESTED_AT,
     ANNOTATION_RESTORED_AT,
-    FIELD_MANAGER,
     LABEL_OWNER,
     WORKER_KEY_SECRET,
 )
@@ -122,16 +121,6 @@ def build_manifest(saved: JsonObject, backup: Backup, uids: Mapping[str, str]) -
             if entry.get("kind") == "NetworkControllerConfig":
                 entry.pop("declaredDigest", None)  # so that the Sync applies it, even if Git has not changed
     return obj
-
-
-def build_field_managers(saved: JsonObject, uids: Mapping[str, str]) -> list[dict[str, Any]]:
-    """Return `managedFields`. With the former managers, their next apply neither conflicts nor leaves fields behind."""
-    entries: list[dict[str, Any]] = replace_uids(get_objects(saved, "metadata", "managedFields"), uids)
-    for entry in entries if saved["kind"] == "NetworkControllerConfig" else ():
-        if (entry["manager"], entry["operation"]) == (FIELD_MANAGER, "Apply"):
-            metadata = entry["fieldsV1"].setdefault("f:metadata", {})
-            metadata.setdefault("f:annotations", {})[f"f:{ANNOTATION_RESTORED_AT}"] = {}
-    return entries
 
 
 def replace_uids(value: Any, uids: Mapping[str, str]) -> Any:

@@ -17,13 +17,13 @@ from gitops_ctl.backup.lease import FIELD_MANAGER, start_manager, stop_manager
 from gitops_ctl.backup.model import ADMISSION, MODELS, OWN_RESOURCES, Backup, format_name, get_label, get_path
 from gitops_ctl.backup.plan import (
     RestoreStep,
-    build_field_managers,
     build_manifest,
     build_status,
     has_other_content,
     is_worker_key,
     list_restored,
     plan_steps,
+    replace_uids,
 )
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, Refused
@@ -160,8 +160,8 @@ async def _write_object(client: KubeClient, step: RestoreStep, backup: Backup, u
     if status := build_status(step.saved, backup, generation=get_int(live, "metadata", "generation")):
         body = {"status": status}
         await _retry_denied(client, lambda: client.patch_merge(path, body, manager=FIELD_MANAGER, subresource="status"))
-    # Any other write makes the restore the manager of the fields that it sets, so this one comes last.
-    managers = build_field_managers(step.saved, uids)
+    # The restore now owns every field. The former managers get them back, or their next apply would conflict.
+    managers = replace_uids(get_list(step.saved, "metadata", "managedFields"), uids)
     if managers and (step.action != "replace" or get_label(step.saved, LABEL_OWNER)):
         await client.patch_merge(path, {"metadata": {"managedFields": managers}}, manager=FIELD_MANAGER)
     return live

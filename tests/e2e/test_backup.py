@@ -312,5 +312,5 @@ async def test_a_controller_gets_no_request_twice(site):
     await site.restore(file, "--yes")
     config = await site.cluster.client.get(path)
     assert (config["spec"]["mode"], config["status"]["journal"]) == ("apply", journal)
-    assert ANNOTATION_RESTORED_AT not in config["metadata"]["annotations"]
+    assert config["metadata"]["annotations"][ANNOTATION_RESTORED_AT] == ""
     assert len(simulator.mutations) == changes

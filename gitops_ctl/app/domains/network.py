@@ -6,6 +6,7 @@ The models and the adapters are imported with the first such document, so that o
 from collections.abc import Iterable, Sequence
 from functools import cache
 
+from gitops_ctl.api.names import ANNOTATION_RESTORED_AT
 from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
@@ -13,6 +14,7 @@ from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.redaction import register_spec_comparison
 from gitops_ctl.documents.rules.document_rules import register_check
 from gitops_ctl.documents.rules.holds import HoldInputs, register_hold
+from gitops_ctl.documents.rules.live_overrides import register_live_override
 from gitops_ctl.documents.rules.references import register_references
 from gitops_ctl.documents.rules.set_rules import SetRule, register_set_rule
 from gitops_ctl.documents.shape import ObjectDiagnostic
@@ -35,6 +37,7 @@ def register() -> None:
         register_hold(kind, check_identity)
         register_health(kind, assess_health)
     register_hold(NETWORK_CONTROLLER_CONFIG, _hold_restored)
+    register_live_override(NETWORK_CONTROLLER_CONFIG, end_restore_hold)
     register_references(NETWORK_CONTROLLER_CONFIG, find_config_references)
     register_spec_comparison(NETWORK_CONTROLLER_CONFIG, ("source",), _compare_sources)
     register_set_rule("network-configs", SetRule(NETWORK_CONTROLLER_CONFIG, list_related_objects, _check_set))
@@ -59,6 +62,14 @@ def _check_document(document: Document) -> Iterable[ObjectDiagnostic]:
 
     check = check_controller if document.id.group_kind == NETWORK_CONTROLLER else check_config
     return check(document, ADAPTERS)
+
+
+def end_restore_hold(obj: JsonObject, live: JsonObject) -> JsonObject:
+    """Empty the mark of a restore with the first apply that the hold lets through."""
+    if ANNOTATION_RESTORED_AT not in get_object(live, "metadata", "annotations"):
+        return obj
+    annotations = {**get_object(obj, "metadata", "annotations"), ANNOTATION_RESTORED_AT: ""}
+    return {**obj, "metadata": {**get_object(obj, "metadata"), "annotations": annotations}}
 
 
 def _hold_restored(question: HoldInputs) -> ObjectDiagnostic | None:

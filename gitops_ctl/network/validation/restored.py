@@ -11,10 +11,7 @@ from gitops_ctl.documents.shape import ObjectDiagnostic
 
 
 def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
-    """Hold apply mode unless the spec is that of the backup, and the controller has all of it.
-
-    The Sync owns the annotation and does not declare it, so its first apply removes it. That ends the hold.
-    """
+    """Hold apply mode unless the spec is that of the backup, and the controller has all of it."""
     live = question.old or EMPTY
     is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)
     if not is_restored or get_str(question.new, "spec", "mode") != "apply":

@@ -2,7 +2,8 @@
 
 import pytest
 
-from gitops_ctl.backup.plan import build_field_managers, build_manifest
+from gitops_ctl.app.domains.network import end_restore_hold
+from gitops_ctl.backup.plan import build_manifest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.rules.holds import HoldInputs
 from gitops_ctl.network.validation.restored import hold_restored_config
@@ -36,11 +37,10 @@ def test_apply_mode_returns_only_if_there_is_nothing_to_repeat(change, status, c
     assert hold_restored_config(HoldInputs(new, SAVED)) is None
 
 
-def test_the_next_apply_of_the_sync_removes_the_mark_and_is_not_skipped():
-    applier = {"manager": "gitops-ctl", "operation": "Apply", "fieldsV1": {"f:spec": {}}}
-    saved = an_object("NetworkControllerConfig", metadata={"managedFields": [applier]})
-    (entry,) = build_field_managers(saved, {})
-    assert entry["fieldsV1"]["f:metadata"] == {"f:annotations": {"f:gitops-ctl.dev/restored-at": {}}}
+def test_the_next_apply_of_the_sync_ends_the_hold_and_is_not_skipped():
+    live = build_manifest(SAVED, a_backup(), {})
+    assert hold_restored_config(HoldInputs(SAVED, end_restore_hold(SAVED, live))) is None
+    assert end_restore_hold(SAVED, SAVED) is SAVED
     entries = [{"kind": kind, "declaredDigest": "1"} for kind in ("NetworkControllerConfig", "ConfigMap")]
     inventory = build_manifest(an_object("Inventory", spec={"entries": entries}), a_backup(), {})
     assert [entry.get("declaredDigest") for entry in inventory["spec"]["entries"]] == [None, "1"]
