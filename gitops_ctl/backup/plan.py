@@ -97,7 +97,7 @@ def has_other_content(saved: JsonObject, live: JsonObject) -> bool:
 
 def build_manifest(saved: JsonObject, backup: Backup, uids: Mapping[str, str]) -> dict[str, Any]:
     """Return the object to create, without its status. `uids` has the new UID for the old one of each earlier object."""
-    obj = replace_uids({name: value for name, value in saved.items() if name != "status"}, uids)
+    obj: dict[str, Any] = replace_uids({name: value for name, value in saved.items() if name != "status"}, uids)
     metadata = obj["metadata"]
     annotations = {
         key: value for key, value in metadata.get("annotations", {}).items() if key not in _DROPPED_ANNOTATIONS

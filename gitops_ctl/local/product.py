@@ -38,7 +38,8 @@ class LocalProduct:
 
     @property
     def statuses(self) -> Mapping[str, ProcessStatus]:
-        return {name: item for part in (self._manager, *self._workers) for name, item in part.statuses.items()}
+        workers = {name: item for worker in self._workers for name, item in worker.statuses.items()}
+        return {**self._manager.statuses, **workers}
 
     async def start(self) -> None:
         """Apply the manifests of this release, and start the processes.
