@@ -161,7 +161,6 @@ async def interrupt_restore(site, file, monkeypatch):
             await restore.apply_restore(client, backup, plan, digest=digest_bytes(data))
 
 
-@pytest.mark.soak
 async def test_a_site_survives_its_server_and_an_older_backup_repeats_nothing_in_a_cluster(site, monkeypatch):
     switches = await start_site(site)
     file = await site.back_up("first.age")
@@ -261,8 +260,8 @@ async def test_a_rollout_that_was_approved_and_finished_after_the_backup_is_not_
     site.env.stack.push_async_callback(fleet.stop)
     await fleet.start([SwitchSpec(SINGLE.device, "FOC2401L0AA")], [SINGLE.image])
     (ports,) = fleet.ports.values()
-    example = load_example_documents("clusters/campus/inventory/zone-a.yaml")[0]["spec"]
-    gnoi = {**example["gnoi"], "port": ports.gnoi}
+    example = load_example_documents("clusters/campus/inventory/zone-a.yaml")[0]
+    gnoi = {**example["spec"]["gnoi"], "port": ports.gnoi}
     place = {"address": "127.0.0.1", "netconfPort": ports.netconf, "gnoi": gnoi, "physicalIdentity": "FOC2401L0AA"}
     upgrade = yaml.safe_load(render_rollout(SINGLE, fleet.images[SINGLE.image.name]))
     await site.start_cluster()
@@ -271,7 +270,9 @@ async def test_a_rollout_that_was_approved_and_finished_after_the_backup_is_not_
     await site.start_manager("--image-source-allow=127.0.0.0/8")
     account = ServiceAccountRef(NAMESPACE, "gitops-ctl-sync")
     await site.cluster.apply(build_grant("rollouts", TEAM.rbac_rules[NAMESPACE], to=account, namespace=NAMESPACE))
-    await site.bootstrap({"device": a_device(SINGLE.device, **place)})
+    device = a_device(SINGLE.device, **place)
+    device["metadata"]["labels"] = example["metadata"]["labels"]
+    await site.bootstrap({"device": device})
     async for worker in build_rollout_workers(site.env, site.cluster, fleet):
         await site.keep_running(worker)
     await site.commit({"upgrade": upgrade})

@@ -1,7 +1,6 @@
 """The parts of `gitops-ctl demo rollout` that need no cluster. See also tests/e2e/test_rollout_demo.py."""
 
 from dataclasses import replace
-from pathlib import Path
 
 import yaml
 
@@ -72,9 +71,10 @@ async def test_the_kubeconfig_of_a_worker_holds_the_token_of_its_pod(tmp_path):
             self.asked = (path, obj["spec"]["boundObjectRef"])
             return {"status": {"token": "bound"}}
 
-    kubelet = Kubelet()
+    kubelet, ca = Kubelet(), tmp_path / "ca.crt"
+    ca.write_text("certificate")
     path = await write_token_kubeconfig(
-        kubelet, POD, namespace="campus", server="https://127.0.0.1:1", ca=Path("/ca.crt"), path=tmp_path / "k"
+        kubelet, POD, namespace="campus", server="https://127.0.0.1:1", ca=ca, path=tmp_path / "k"
     )
     assert kubelet.asked == (
         "/api/v1/namespaces/campus/serviceaccounts/gitops-ctl-network-management/token",
