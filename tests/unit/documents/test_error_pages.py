@@ -18,10 +18,10 @@ from tests.support.documents.checks import check_set
 PAGES = Path(__file__).parents[3] / "docs/errors"
 CODES = [code for code in ErrorCode if 1001 <= code.value.number < 1100]
 register_domains()
-NO_EXAMPLE = (ErrorCode.DOCUMENT_TOO_LARGE, ErrorCode.CHECK_ENDED)
-"""What no document of a page can show: it would have to be as large as the limit."""
+NO_EXAMPLE = (ErrorCode.DOCUMENT_TOO_LARGE, ErrorCode.CHECK_ENDED, ErrorCode.AUTHORITY_MISSING)
+"""What no document of a page can show: it would have to be as large as the limit, or have a history of signers."""
 
-REPOSITORY_CODES = [code for code in CODES if code.value.number >= 1040]
+REPOSITORY_CODES = [code for code in CODES if code.value.number >= 1040 and code not in NO_EXAMPLE]
 """Raw data and renders, which only the whole command checks."""
 
 EXAMPLE = re.compile(r'^```yaml title="([^"]+)"\n(.*?)^```$', re.MULTILINE | re.DOTALL)
