@@ -5,10 +5,13 @@ import json
 from typing import Any
 
 import pytest
+from msgspec.structs import replace
 
+from gitops_ctl.kube.resources import NETWORK_CONTROLLER_CONFIG
 from gitops_ctl.local.simulators.controllers.sdwan.server import VERSION
 from gitops_ctl.local.simulators.controllers.sdwan.state import Group, Parcel
 from gitops_ctl.local.simulators.controllers.server import Fault
+from gitops_ctl.network.worker.plan.journal import decode_journal, encode_journal
 from tests.support.network.conformance import ApplyConformance
 from tests.support.network.engine import EngineHarness, StartEngine, find_condition, start_engine, summarize
 from tests.support.network.sdwan import EXAMPLE, NORTH, SOUTH, read_with_catalystwan
@@ -202,6 +205,20 @@ async def test_nat_that_was_set_by_hand_is_drift_that_names_it(engine: EngineHar
     await engine.put_config()
     (drift,) = (await engine.reconcile())["drift"]
     assert (drift["path"], drift["message"].split()[-1]) == ("/other_settings", "nat")
+
+
+async def test_after_an_upgrade_nat_is_reset_only_on_request(engine: EngineHarness) -> None:
+    engine.simulator.state.find_parcel("staff-lan").payload["data"]["nat"] = {"optionType": "global", "value": True}
+    earlier = replace(decode_journal((await engine.read_status())["journal"]), held_revision=None)
+    path, patch = NETWORK_CONTROLLER_CONFIG.path(engine.namespace, "main"), {"journal": encode_journal(earlier)}
+    await engine.admin.patch_merge(path, {"status": patch}, manager="tests", subresource="status")
+    for _ in range(2):
+        await engine.restart()
+        status = await engine.reconcile()
+        assert (summarize(status), engine.simulator.mutations) == (DRIFTED, [])
+    assert status["drift"][0]["message"].split()[-1] == "nat"
+    await engine.request_reconcile("1")
+    assert (summarize(await engine.reconcile()), take_deploys(engine)) == (IN_SYNC, [[NORTH, SOUTH]])
 
 
 async def test_nothing_is_written_to_a_manager_before_20_15(start_engine: StartEngine) -> None:

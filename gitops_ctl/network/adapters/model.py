@@ -31,6 +31,7 @@ class EntryKind:
         unordered: keys, at any depth, whose list of scalars is compared as a set.
         immutable: top-level keys that an update cannot change. A difference is reported and not applied.
         is_retried: False for a push to devices, which is repeated by itself only if the controller did not start it.
+        was_partly_compared: an earlier release overlooked settings that an update resets.
     """
 
     name: str
@@ -40,6 +41,7 @@ class EntryKind:
     unordered: frozenset[str] = frozenset()
     immutable: frozenset[str] = frozenset()
     is_retried: bool = True
+    was_partly_compared: bool = False
 
 
 @dataclass(slots=True)

@@ -29,6 +29,7 @@ from gitops_ctl.network.worker.plan.checkpoint import Checkpoint, resume_checkpo
 from gitops_ctl.network.worker.plan.journal import decode_journal, encode_journal
 from gitops_ctl.network.worker.plan.model import DesiredState, PlanPolicy, Progress
 from gitops_ctl.network.worker.plan.operations import compute_next_check_s, forget_failed_pushes
+from gitops_ctl.network.worker.plan.upgrade_hold import end_upgrade_hold, start_upgrade_hold
 from gitops_ctl.network.worker.source import build_desired_state, fetch_source
 from gitops_ctl.network.worker.status import (
     ConfigResult,
@@ -110,7 +111,9 @@ class ConfigReconciler:
                     controller, obj, spec_digest=state.spec_digest, source_digest=state.source_digest
                 )
             ):
-                await self._publish(store, build_stopped_status(obj, missing, [], deps.clock.wall()))
+                # This status replaces the one from which the upgrade hold was decided.
+                await store.save_journal(encode_journal(result.progress.journal))
+                await self._publish(store, build_stopped_status(store.obj, missing, [], deps.clock.wall()))
                 return REFUSED_RETRY_S
             return await self._run(state, store, result, is_interrupted)
         except Superseded:
@@ -166,6 +169,7 @@ class ConfigReconciler:
             prunes=is_deleted or spec.prune_policy == "Delete",
             task_timeout_s=to_seconds(spec.task_timeout),
         )
+        journal = start_upgrade_hold(journal, obj, policy, desired.revision)
         return ConfigResult(config, Progress(desired, policy, journal), owners, self._view.get_api_version())
 
     async def _load(self, state: _ConfigState, adapter: ConfigAdapter) -> DesiredState:
@@ -190,7 +194,7 @@ class ConfigReconciler:
         # A comparison that began before a request does not answer it, so another one follows.
         is_answer = not is_requested or checkpoint.request == store.request
         if is_requested and is_answer:
-            progress.journal = forget_failed_pushes(progress.journal, progress.policy)
+            progress.journal = forget_failed_pushes(end_upgrade_hold(progress.journal), progress.policy)
         publish = partial(self._publish_result, store, result, is_final=False)
         save = partial(self._save_checkpoint, store, result, checkpoint)
         applier = SectionApplier(

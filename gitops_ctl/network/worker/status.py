@@ -241,12 +241,13 @@ def _hash_comparison(desired_digest: str, differences: Sequence[Difference]) -> 
 
 
 def _describe_leaf(plan: Plan, difference: Difference, path: str) -> str:
-    """Name what an update changes beyond the path itself."""
+    """Name the obstacle, and what an update changes beyond the path itself."""
     if not difference.is_visible:
-        return "this write-only value has not been sent"
+        return difference.obstacle or "this write-only value has not been sent"
     notes = plan.observed[difference.key].notes if path else None
-    resent = f"an update also sends {', '.join(difference.write_only)}" if difference.write_only else ""
-    return "; ".join(filter(None, ((notes or {}).get(path), resent)))
+    is_resent = difference.write_only and not difference.obstacle
+    resent = f"an update also sends {', '.join(difference.write_only)}" if is_resent else ""
+    return "; ".join(filter(None, (difference.obstacle, (notes or {}).get(path), resent)))
 
 
 def _list_drift(plan: Plan, previous: JsonObject, now: datetime) -> list[JsonValue]:
@@ -263,7 +264,7 @@ def _list_drift(plan: Plan, previous: JsonObject, now: datetime) -> list[JsonVal
                 **dict(zip(names, identity, strict=True)),
                 "section": difference.section,
                 "detected": detected.get(identity) or to_rfc3339(now),
-                "message": clean_text(difference.obstacle or _describe_leaf(plan, difference, path)),
+                "message": clean_text(_describe_leaf(plan, difference, path)),
             }
         )
     return drift

@@ -106,7 +106,10 @@ FEATURES: Final = {feature.kind: feature for profile in PROFILE_TYPES for featur
 
 KINDS: Final = (
     *(EntryKind(kind, "feature_profiles") for kind in PROFILES),
-    *(EntryKind(kind, "feature_profiles", write_only=frozenset({SECRET})) for kind in FEATURES),
+    *(
+        EntryKind(kind, "feature_profiles", write_only=frozenset({SECRET}), was_partly_compared=True)
+        for kind in FEATURES
+    ),
     EntryKind(OTHER_FEATURE, "feature_profiles", changes=frozenset()),
     EntryKind(GROUP, "configuration_groups", immutable=frozenset({"solution"})),
     EntryKind(GROUP_STATUS, "configuration_groups", changes=frozenset()),

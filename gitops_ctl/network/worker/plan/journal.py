@@ -70,10 +70,15 @@ class Attempt(msgspec.Struct, array_like=True, frozen=True, gc=False):
 
 
 class Journal(msgspec.Struct):
-    """Both tables are keyed by `build_entry_id`."""
+    """Both tables are keyed by `build_entry_id`.
+
+    Attributes:
+        held_revision: the revision whose updates wait after an upgrade; empty if none do, None if that is undecided.
+    """
 
     owned: dict[str, OwnedEntry] = {}
     attempts: dict[str, Attempt] = {}
+    held_revision: str | None = None
 
 
 def build_entry_id(key: Key) -> str:
@@ -93,7 +98,7 @@ def hash_text(text: str, size: int = 3) -> str:
 
 def encode_journal(journal: Journal) -> str:
     """Return the value of `status.journal`."""
-    return pack_record(journal) if journal.owned or journal.attempts else ""
+    return pack_record(journal) if journal != Journal() else ""
 
 
 def decode_journal(text: str) -> Journal | None:

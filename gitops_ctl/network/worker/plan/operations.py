@@ -13,6 +13,7 @@ from gitops_ctl.network.worker.plan.diff import find_write_only, list_changed_le
 from gitops_ctl.network.worker.plan.journal import Attempt, Journal, build_entry_id, get_entry_kind, hash_text
 from gitops_ctl.network.worker.plan.model import DesiredState, Difference, Plan, PlanPolicy, Progress
 from gitops_ctl.network.worker.plan.settle import settle_attempts
+from gitops_ctl.network.worker.plan.upgrade_hold import apply_upgrade_hold
 
 RETRY_S: Final = (60.0, 3600.0)
 """The first and the longest pause before a failed operation is sent again."""
@@ -40,8 +41,9 @@ def compute_plan(
     planner.drop_stale_failures({**writes, **deletes})
     planner.find_write_obstacles(writes)
     planner.find_delete_obstacles(deletes)
+    journal = apply_upgrade_hold(planner.journal, writes.values(), policy, desired.revision)
     differences = [item for item in (*writes.values(), *deletes.values()) if item.section in policy.owned]
-    attempts = {attempt.key: attempt for attempt in planner.journal.attempts.values()}
+    attempts = {attempt.key: attempt for attempt in journal.attempts.values()}
     ready = []
     for difference in differences:
         attempt = attempts.get(difference.key)
@@ -50,7 +52,7 @@ def compute_plan(
     ready.sort(key=lambda difference: difference.key in attempts)
     # Deletes go first, so that a name or an address range can move from one entry to another.
     ready = [difference for difference in ready if difference.change == "Delete"] or ready
-    return Plan(observed, differences, ready, planner.journal, desired.fingerprints)
+    return Plan(observed, differences, ready, journal, desired.fingerprints)
 
 
 def _fingerprint_hidden_values(desired: DesiredState, observed: Mapping[Key, Observed]) -> DesiredState:
@@ -72,7 +74,7 @@ def forget_failed_pushes(journal: Journal, policy: PlanPolicy) -> Journal:
         for entry_id, attempt in journal.attempts.items()
         if attempt.kind not in pushes or attempt.phase != "Failed" or attempt.is_final
     }
-    return Journal(journal.owned, attempts)
+    return Journal(journal.owned, attempts, journal.held_revision)
 
 
 def compute_retry_time_s(attempt: Attempt, policy: PlanPolicy) -> float:

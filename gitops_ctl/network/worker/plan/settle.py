@@ -22,7 +22,7 @@ def settle_attempts(
     journal: Journal, desired: DesiredState, observed: Mapping[Key, Observed], policy: PlanPolicy, now_s: float
 ) -> Journal:
     """Return a journal without the attempts that have taken effect, and with the overdue ones marked as failed."""
-    settled = Journal(dict(journal.owned), {})
+    settled = replace(journal, owned=dict(journal.owned), attempts={})
     for entry_id, attempt in journal.attempts.items():
         if attempt.kind not in policy.kinds:
             continue
