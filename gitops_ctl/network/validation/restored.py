@@ -2,8 +2,10 @@
 
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.network_controller_config import NetworkControllerConfigSpec
+from gitops_ctl.api.cisco.network_controller_config_status import ConfigReason
 from gitops_ctl.api.names import ANNOTATION_RESTORED_AT
 from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_int, get_object, get_str
 from gitops_ctl.documents.rules.holds import HoldInputs
@@ -16,11 +18,14 @@ def hold_restored_config(question: HoldInputs) -> ObjectDiagnostic | None:
     is_restored = get_str(live, "metadata", "annotations", ANNOTATION_RESTORED_AT)
     if not is_restored or get_str(question.new, "spec", "mode") != "apply":
         return None
+    reason = get_str(get_condition(get_object(live, "status"), "Ready") or EMPTY, "reason")
     if not _has_same_spec(question.new, live):
         cause = "the spec has changed since"
     elif get_int(live, "status", "driftCount"):
         cause = "the controller differs from Git"
-    elif get_str(live, "status", "phase") in ("InSync", "Drifted"):
+    elif reason == ConfigReason.SECTION_OWNED_ELSEWHERE:
+        cause = "it cannot be compared while an older config has one of its sections"
+    elif get_str(live, "status", "phase") in ("InSync", "Drifted") or reason == ConfigReason.UNSUPPORTED:
         return None
     else:
         message = "it was restored from a backup, and stays in report mode until it is compared with the controller"

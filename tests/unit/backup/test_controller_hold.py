@@ -19,12 +19,18 @@ SPEC = {
 SAVED = an_object("NetworkControllerConfig", spec={**SPEC, "scope": "global"})
 
 
+def failed(reason):
+    return {"phase": "Failed", "conditions": [{"type": "Ready", "status": "False", "reason": reason}]}
+
+
 @pytest.mark.parametrize(
     ("change", "status", "code"),
     [
         ({}, {"phase": "InSync"}, None),
         ({}, {}, ErrorCode.DEPENDENCY_NOT_READY),
-        ({}, {"phase": "Failed"}, ErrorCode.DEPENDENCY_NOT_READY),
+        ({}, failed("Unreachable"), ErrorCode.DEPENDENCY_NOT_READY),
+        ({}, failed("Unsupported"), None),
+        ({}, failed("SectionOwnedElsewhere"), ErrorCode.RESTORE_UNREVIEWED),
         ({}, {"phase": "Drifted", "driftCount": 1}, ErrorCode.RESTORE_UNREVIEWED),
         ({"prunePolicy": "Delete"}, {"phase": "InSync"}, ErrorCode.RESTORE_UNREVIEWED),
         ({"prunePolicy": "Delete", "mode": "report"}, {}, None),
