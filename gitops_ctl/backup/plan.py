@@ -170,11 +170,13 @@ def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
     blocks = get_objects(status, "cli")
     kept["cli"] = [{**block, "state": "Unknown"} if block["state"] == "Sending" else block for block in blocks]
     has_halt_ended = get_str(grant, "reason") in SETTLED_REASONS
+    # The reason tells which of two objects had a shared key. Their new creation times may be equal.
+    has_lost = get_str(grant, "reason") == GrantReason.CONFLICT
     kept["grant"] = {
         "generation": 0,
         **_select(grant, "generation", "commit", "signer", "secrets", *(() if has_halt_ended else ("halt",))),
         "state": "Waiting",
-        "reason": GrantReason.PLAN_PENDING.value,
+        "reason": (GrantReason.CONFLICT if has_lost else GrantReason.PLAN_PENDING).value,
         "restore": "Held",
     }
     return kept

@@ -75,6 +75,12 @@ def test_a_config_keeps_its_records_and_loses_its_permission():
     assert status.grant.halt.digest == saved["grant"]["halt"]["digest"]
 
 
+@pytest.mark.parametrize(("saved", "restored"), [("Conflict", "Conflict"), ("Completed", "PlanPending")])
+def test_a_config_that_lost_a_key_to_another_does_not_win_it_by_a_restore(saved, restored):
+    _, status = restore_config(grant={**a_full_config()["status"]["grant"], "reason": saved})
+    assert (status.grant.state, status.grant.reason) == ("Waiting", restored)
+
+
 @pytest.mark.parametrize(("failed", "restored"), [(7, 1), (1, 0)])
 def test_a_failure_stays_with_the_spec_that_failed(failed, restored):
     _, status = restore_config(outcome=an_outcome("RolledBack", failed))
@@ -83,9 +89,10 @@ def test_a_failure_stays_with_the_spec_that_failed(failed, restored):
 
 def test_a_device_stays_retired_and_a_source_starts_a_new_restore_record():
     device = an_object("CiscoDevice", status={"retired": {"at": MOMENT}, "topologyLock": {}, "workerReport": {}})
-    source = an_object("GitSource", status={"accepted": {"revision": "1"}, "restored": {"tip": "2"}})
+    accepted = {"revision": "1", "authoritySince": "0"}
+    source = an_object("GitSource", status={"accepted": accepted, "restored": {"tip": "2"}})
     assert build_status(device, a_backup(), generation=1) == {"retired": {"at": MOMENT}}
-    expected = {"accepted": {"revision": "1"}, "restored": {"backupTime": MOMENT}}
+    expected = {"accepted": accepted, "restored": {"backupTime": MOMENT}}
     assert build_status(source, a_backup(), generation=1) == expected
 
 
