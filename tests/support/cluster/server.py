@@ -84,7 +84,6 @@ class Server:
         cluster = ("--kubeconfig", str(self.grant("lead", "admin")), "--url", self.remote.as_uri())
         options = ("--yes", "--timeout=600", "-u", username, *cluster)
         self.run("onboard", *options, *devices, environment={PASSWORD_VARIABLE: password})
-        self.run_git("remote", "add", "origin", self.remote.as_uri())
 
     def _run(self, argv: tuple[str, ...], environment: Mapping[str, str]) -> CommandResult:
         self.checkout.mkdir(exist_ok=True)
