@@ -32,8 +32,8 @@ pytestmark = [pytest.mark.cluster, pytest.mark.slow, pytest.mark.timeout(900)]
 MORE = {"talosconfigSecretRef": {"name": "north-talos"}, "kubeconfigSecretRef": {"name": "north-kube"}}
 
 
-async def switched(plane: CniHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> Any:
-    """Migrate in one direction, changing Cilium as requested, and return the finished operation."""
+async def start_switch(plane: CniHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> None:
+    """Change Cilium once that is requested. Before, the operation has no baseline by which to see the agents restart."""
     await plane.commit(target=target, consent=consent, annotated=True)
     await plane.reached("AwaitingCNIChange", count=count, timeout_s=240)
     asked = f"set kubeProxyReplacement: {str(target == 'replaced').lower()}"
@@ -43,6 +43,11 @@ async def switched(plane: CniHarness, harness: TargetHarness, target: str, *, co
 
     await until(says, timeout_s=60, what=asked)
     await harness.cilium(target == "replaced")
+
+
+async def switched(plane: CniHarness, harness: TargetHarness, target: str, *, consent: str, count: int) -> Any:
+    """Migrate in one direction, and return the finished operation."""
+    await start_switch(plane, harness, target, consent=consent, count=count)
     return await plane.reached("Succeeded", count=count, timeout_s=300)
 
 
@@ -93,9 +98,7 @@ async def test_a_kill_of_both_processes_in_the_middle_changes_nothing_in_the_end
     worker = harness.start_worker()
     await plane.start()
     try:
-        await plane.commit(target="replaced", consent="c" * 40, annotated=True)
-        await plane.reached("AwaitingCNIChange", timeout_s=240)
-        await harness.cilium(True)
+        await start_switch(plane, harness, "replaced", consent="c" * 40, count=1)
 
         async def claimed() -> bool:
             return len((await plane.operation())["status"].get("claims", ())) >= 2
