@@ -144,13 +144,18 @@ async def connect(target: "ClusterTarget | ClusterConfig") -> AsyncIterator["Kub
         try:
             yield client
         except Unavailable as error:
+            hint = "check that the cluster is running (`gitops-ctl up` starts a local one), or use another kubeconfig"
+            if "ClientConnectorCertificateError" in error.message:
+                hint = (
+                    "it answers with a certificate that this kubeconfig does not accept; check the address and the "
+                    "clock, and if the server was installed anew, get a new kubeconfig with `gitops-ctl server grant`"
+                )
             # Unlike a controller, a command does not retry.
             raise BlockedError(
                 f"{config.host}: {error.message}",
                 code=ErrorCode.CLUSTER_UNREACHABLE,
                 subject=error.subject,
-                hint="check that the cluster is running (`gitops-ctl up` starts a local one), or use another "
-                "kubeconfig",
+                hint=hint,
             ) from error
 
 

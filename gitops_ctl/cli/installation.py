@@ -55,7 +55,8 @@ async def load_installation(system: Path | None, kubeconfig: Path | None, contex
     if directory.is_server and not os.access(directory.path, os.R_OK):
         raise Refused("only root can read the server's directory", code=ErrorCode.USAGE, hint="run it with sudo")
     if (state := directory.state()) is None:
-        hint = "start it, or name a cluster with --kubeconfig"
+        start = "run `sudo systemctl start gitops-ctl`" if directory.is_server else "start it"
+        hint = f"{start}, or name a cluster with --kubeconfig"
         raise Refused("no system is running here", code=ErrorCode.USAGE, subject=str(directory.path), hint=hint)
     if state.kind == "processes" or directory.is_server:
         # Root does not load the service's kubeconfig, which could name a program to run.

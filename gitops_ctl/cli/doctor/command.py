@@ -21,6 +21,8 @@ from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.kube import resources
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.local import health
+from gitops_ctl.local.options import SystemOptions
+from gitops_ctl.local.ports import LOOPBACK, format_url
 from gitops_ctl.local.state import SystemDirectory, find_system
 
 Findings = Mapping[str, Sequence[Finding]]
@@ -80,9 +82,15 @@ async def _run_checks(path: Path | None, target: ClusterTarget) -> Findings:
 
 
 def _find_system_at(url: str) -> SystemDirectory | None:
+    """A server is also found while it is stopped, and by the names in its colleagues' kubeconfigs."""
     system = find_system()
-    state = system.state() if os.access(system.path, os.R_OK) else None
-    return system if state and state.url == url else None
+    if not os.access(system.path, os.R_OK):
+        return None
+    urls = [state.url] if (state := system.state()) else []
+    if system.is_server:
+        options = SystemOptions.load(system)
+        urls += [format_url(host, options.port) for host in (LOOPBACK, options.address, *options.names)]
+    return system if url in urls else None
 
 
 async def _check_system(system: SystemDirectory) -> Findings:

@@ -93,7 +93,10 @@ async def check_manager(installation: Installation) -> AsyncIterator[Finding]:
     lease = await client.find(resources.LEASE.path(namespace, MANAGER_LEASE)) or EMPTY
     if absence := describe_manager_absence(lease, now=client.clock.wall()):
         logs = f"read `kubectl -n {namespace} logs deployment/gitops-ctl-manager`"
-        start = "start the server with `sudo systemctl restart gitops-ctl`, or read manager.log in its `logs` directory"
+        start = (
+            "if the server has not just started, read manager.log in its `logs` directory, "
+            "or run `sudo systemctl restart gitops-ctl`"
+        )
         yield Finding("", absence, installation.choose_fix(cluster=logs, embedded=start))
     elif renewed := get_str(lease, "spec", "renewTime"):
         lead_s = (from_rfc3339(renewed) - client.clock.wall()).total_seconds()

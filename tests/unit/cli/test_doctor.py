@@ -1,13 +1,33 @@
 """What `doctor` says without a cluster, and about Pods that do not run."""
 
 import json
+import ssl
+from unittest.mock import Mock
 
+import aiohttp
 import pytest
 
+from gitops_ctl.cli.doctor import command
 from gitops_ctl.cli.doctor.product import diagnose_pod
 from gitops_ctl.cli.main import run
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.errors import BlockedError
+from gitops_ctl.kube.request import translate_client_error
+from gitops_ctl.local import health, state
+from gitops_ctl.local.options import SystemOptions
 
 OOM = {"lastState": {"terminated": {"reason": "OOMKilled"}}}
+
+
+def write_kubeconfig(tmp_path, url):
+    kubeconfig = {
+        "clusters": [{"name": "site", "cluster": {"server": url}}],
+        "users": [{"name": "lead", "user": {"token": "token"}}],
+        "contexts": [{"name": "site", "context": {"cluster": "site", "user": "lead"}}],
+        "current-context": "site",
+    }
+    (tmp_path / "kubeconfig").write_text(json.dumps(kubeconfig))
+    return str(tmp_path / "kubeconfig")
 
 
 def waiting(reason):
@@ -36,3 +56,38 @@ def test_no_cluster_is_a_problem_with_a_fix(tmp_path, monkeypatch, capsys):
     assert run(["doctor", "-o", "json"]) == 1
     check = json.loads(capsys.readouterr().out)["checks"][-1]
     assert (check["name"], check["outcome"], bool(check["findings"][0]["fix"])) == ("kubernetes", "Problem", True)
+
+
+@pytest.mark.parametrize(
+    ("url", "is_this_server"),
+    [
+        ("https://127.0.0.1:6443", True),
+        ("https://gitops.example.net:6443", True),
+        ("https://127.0.0.1:7443", False),
+        ("https://cluster.example.net:6443", False),
+    ],
+)
+def test_a_stopped_server_is_checked_if_the_kubeconfig_names_it(tmp_path, monkeypatch, capsys, url, is_this_server):
+    def refuse_connection(_config):
+        raise BlockedError("not reachable", code=ErrorCode.CLUSTER_UNREACHABLE)
+
+    monkeypatch.setattr(state, "SERVER_DIRECTORY", tmp_path / "server")
+    monkeypatch.setattr(state, "SERVER_UNIT", tmp_path / "unit")
+    state.SERVER_UNIT.touch()
+    SystemOptions(port=6443, names=("gitops.example.net",)).save(state.find_system())
+    service = {"ActiveState": "inactive", "UnitFileState": "enabled", "NRestarts": "0"}
+    monkeypatch.setattr(health, "read_service_state", lambda: service)
+    monkeypatch.setattr(command, "connect", refuse_connection)
+    assert run(["doctor", "--kubeconfig", write_kubeconfig(tmp_path, url), "-o", "json"]) == 1
+    outcomes = {check["name"]: check["outcome"] for check in json.loads(capsys.readouterr().out)["checks"]}
+    assert outcomes.get("service") == ("Problem" if is_this_server else None)
+
+
+def test_the_kubeconfig_of_an_earlier_installation_is_told_from_a_stopped_server(tmp_path, monkeypatch, capsys):
+    async def refuse_certificate(*_args, **_options):
+        error = aiohttp.ClientConnectorCertificateError(Mock(), ssl.SSLCertVerificationError())
+        raise translate_client_error(error, Mock(subject="list"))
+
+    monkeypatch.setattr(command, "check_cluster", refuse_certificate)
+    assert run(["doctor", "--kubeconfig", write_kubeconfig(tmp_path, "https://gitops.example.net"), "-o", "json"]) == 1
+    assert "server grant" in json.loads(capsys.readouterr().out)["checks"][-1]["findings"][0]["fix"]
