@@ -369,7 +369,7 @@ class SshGitServer:
         self._process = subprocess.Popen(
             [program, "-D", "-e", "-f", str(config)], stderr=subprocess.DEVNULL, start_new_session=True
         )
-        _wait_for_port(self._host, self.port, self._process)
+        _wait_for_port(self.port, self._process, host=self._host)
         return self
 
     def __exit__(self, *_: object) -> None:
@@ -379,7 +379,7 @@ class SshGitServer:
         # Sessions are processes of their own; they end when their client does, and all clients of a test have ended.
 
 
-def _wait_for_port(host: str, port: int, process: subprocess.Popen[bytes]) -> None:
+def _wait_for_port(port: int, process: subprocess.Popen[bytes], *, host: str = "127.0.0.1") -> None:
     tick = threading.Event()
     deadline = datetime.now(UTC) + timedelta(seconds=START_TIMEOUT_S)
     while datetime.now(UTC) < deadline and process.poll() is None:
