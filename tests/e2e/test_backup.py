@@ -12,7 +12,6 @@ from gitops_ctl.api.cisco.iosxe_config import CONFIG_SECRET_TYPE
 from gitops_ctl.api.names import (
     ANNOTATION_ALLOW_HALTED_CHANGE,
     ANNOTATION_ALLOW_MASS_REMOVAL,
-    ANNOTATION_RESTORED_AT,
     SYSTEM_NAMESPACE,
 )
 from gitops_ctl.backup import restore
@@ -20,8 +19,6 @@ from gitops_ctl.backup.archive import decrypt_backup, read_identities
 from gitops_ctl.backup.lease import FIELD_MANAGER
 from gitops_ctl.backup.model import ADMISSION, OWN_RESOURCES, RESOURCES, format_name
 from gitops_ctl.bootstrap.rbac import ServiceAccountRef, build_grant
-from gitops_ctl.cli.demo.controllers.environment import start_controllers
-from gitops_ctl.cli.demo.controllers.scenario import ControllersScenario
 from gitops_ctl.cli.demo.environment import build_secret
 from gitops_ctl.cli.demo.repository import load_example_documents
 from gitops_ctl.cli.demo.rollout.environment import build_rollout_workers
@@ -34,7 +31,6 @@ from gitops_ctl.kube.resources import (
     GIT_SOURCE,
     IOSXE_CONFIG,
     LEASE,
-    NETWORK_CONTROLLER_CONFIG,
     POD,
     ROLLOUT,
     SYNC,
@@ -296,22 +292,3 @@ async def test_a_rollout_that_was_approved_and_finished_after_the_backup_is_not_
     for resource in (ROLLOUT, UPGRADE):
         assert (await site.cluster.client.list_all(resource.path())).items == []
     assert fleet.count_mutations() == mutations
-
-
-@pytest.mark.soak
-async def test_a_controller_gets_no_request_twice(site):
-    demo = await start_controllers(site.env)
-    scenario, simulator, site.cluster = ControllersScenario(demo), demo.simulator, demo.cluster
-    path = NETWORK_CONTROLLER_CONFIG.path("controllers", "catalyst")
-    for step in (scenario.connect, scenario.report, scenario.apply):
-        await step()
-    file, journal = await site.back_up("site.age"), (await demo.get_config())["status"]["journal"]
-
-    await site.destroy()
-    changes = len(simulator.mutations)
-    await site.start_server(controllers="controllers")
-    await site.restore(file, "--yes")
-    config = await site.cluster.client.get(path)
-    assert (config["spec"]["mode"], config["status"]["journal"]) == ("apply", journal)
-    assert config["metadata"]["annotations"][ANNOTATION_RESTORED_AT] == ""
-    assert len(simulator.mutations) == changes

@@ -128,10 +128,13 @@ def test_up_with_a_forge_prints_where_it_is_and_down_ends_it(gitea_program, tmp_
         state = json.loads(second.stdout)
         assert state["forge"] in first.stdout
         assert is_running(state["processes"]["gitea"])
-        os.kill(state["processes"]["gitea"], signal.SIGKILL)  # a system that loses a component reports it and stops
-        until(lambda: processes_of(str(directory)) == [], what="all of it has ended")
-        assert "gitea was killed by SIGKILL" in (directory / "last-failure").read_text()
-        assert run(*up).returncode == 0
+        os.kill(state["processes"]["gitea"], signal.SIGKILL)
+
+        def is_restarted() -> bool:
+            pid = json.loads(run(*up, "-o", "json").stdout)["processes"].get("gitea")
+            return bool(pid) and pid != state["processes"]["gitea"] and is_running(pid)
+
+        until(is_restarted, timeout_s=120, what="the forge runs again")
     finally:
         assert run("down", "--purge").returncode == 0
     assert processes_of(str(directory)) == []
