@@ -5,7 +5,7 @@ from sys import intern
 from typing import Final
 
 from gitops_ctl.core.conditions import Condition, Status, get_condition
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_object, get_objects, get_str
 
 _STATUSES: Final[dict[str, Status]] = {"True": "True", "False": "False"}
 _CONSENT_HOLDS: Final = ("ConsentMissing", "RecreateRequired")
@@ -24,6 +24,8 @@ class ObjectSummary:
         refused_commit: the oldest rejected commit of a GitSource.
         consent_holds: the objects that a Sync holds for lack of a consent, each with its message.
         url: the pull request of a Proposal.
+        attempted: identifies the configuration that the status is about.
+        halt: the digest of the failure that halts an IOSXEConfig, and its message.
     """
 
     uid: str = ""
@@ -38,6 +40,8 @@ class ObjectSummary:
     refused_commit: str = ""
     consent_holds: tuple[tuple[str, str], ...] = ()
     url: str = ""
+    attempted: str = ""
+    halt: tuple[str, str] | None = None
 
     @property
     def ready(self) -> Condition:
@@ -55,7 +59,8 @@ NO_SUMMARY: Final = ObjectSummary()
 def summarize(obj: JsonObject) -> ObjectSummary:
     """Summarize a live object."""
     status, created = get_object(obj, "status"), get_str(obj, "metadata", "creationTimestamp")
-    conditions = get_objects(status, "conditions")
+    conditions, grant = get_objects(status, "conditions"), get_object(status, "grant")
+    is_halted = get_str(grant, "state") == "Halted"
     repairs = (
         get_str(write, "at")
         for write in get_objects(status, "history")
@@ -78,6 +83,8 @@ def summarize(obj: JsonObject) -> ObjectSummary:
             if get_str(item, "reason") in _CONSENT_HOLDS
         ),
         url=get_str(status, "url"),
+        attempted=intern(f"{get_int(status, 'observedGeneration')} {get_str(status, 'lastObservedHash')}"),
+        halt=(get_str(grant, "halt", "digest"), get_str(grant, "message")) if is_halted else None,
     )
 
 

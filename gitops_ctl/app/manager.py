@@ -19,7 +19,7 @@ from gitops_ctl.app.domain_metrics import measure_domains
 from gitops_ctl.app.leader import Leadership, LeaderWork, run_as_leader
 from gitops_ctl.app.lifecycle import run_unless_shutdown
 from gitops_ctl.app.metrics import HoldsSource, MeasuredGit, build_refresher
-from gitops_ctl.app.monitoring import run_monitoring
+from gitops_ctl.app.monitoring import NotifyOptions, run_monitoring
 from gitops_ctl.app.render_options import RenderOptions
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError
@@ -96,9 +96,8 @@ async def run_manager(settings: ManagerSettings) -> int:
         )
         lag = asyncio.create_task(watch_lag(client.clock, observe=metrics.loop_lag_seconds.observe), name="lag")
         try:
-            monitoring = run_monitoring(
-                controllers, metrics, events, clock=client.clock, path=settings.notifications, holds=_get_holds(leader)
-            )
+            notify, holds = _build_notify_options(settings, leader), _get_holds(leader)
+            monitoring = run_monitoring(controllers, metrics, events, client=client, notify=notify, holds=holds)
             async with monitoring, AsyncExitStack() as stack:
                 await run_unless_shutdown(shutdown, step=stack.enter_async_context(controllers.syncs))
                 work = partial(_lead, _build_work(controllers, leader, metrics), controllers.syncs.deps)
@@ -124,6 +123,13 @@ def _build_leadership(client: KubeClient, settings: ManagerSettings) -> Leadersh
     if settings.shards == 1:
         return LeaderElector(client, namespace=namespace, name=MANAGER_LEASE, identity=identity, timing=timing)
     return ShardCoordinator(client, namespace=namespace, identity=identity, count=settings.shards, timing=timing)
+
+
+def _build_notify_options(settings: ManagerSettings, leader: Leadership) -> NotifyOptions | None:
+    if settings.notifications is None:
+        return None
+    elected = leader.fleet if isinstance(leader, ShardCoordinator) else leader
+    return NotifyOptions(settings.notifications, settings.namespace, elected.leading)
 
 
 def _get_holds(leader: Leadership) -> HoldsSource:

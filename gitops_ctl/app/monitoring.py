@@ -1,12 +1,13 @@
 """Feed the per-object metrics and the notifier from the informers that the controllers already run.
 
-A manager reports only what it reconciles, so each object is reported by one replica.
+A replica exports the metrics of only what it reconciles. The one that runs the fleet-wide controllers notifies for all,
+because it watches every object, and the record of notifications then has one writer.
 """
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterator
 from contextlib import asynccontextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from operator import attrgetter
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
@@ -17,6 +18,7 @@ from gitops_ctl.app.metrics import HoldsSource
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
+from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.events import EventKind, EventRecorder
 from gitops_ctl.kube.runtime.informer import Informer
@@ -27,50 +29,65 @@ from gitops_ctl.telemetry.resource_metrics import ResourceState
 
 if TYPE_CHECKING:
     from gitops_ctl.notify.notifier import Notifier
+    from gitops_ctl.notify.record import RecordStore
 
 T = TypeVar("T")
 
-TAKEOVER_S: Final = 30.0
-"""How often to look for objects that came from another replica without changing."""
+SWEEP_S: Final = 30.0
+"""How often the notifier gets all objects, to forget the problems that have cleared."""
+
+
+@dataclass(frozen=True, slots=True)
+class NotifyOptions:
+    """The file of endpoints, the namespace of the record, and an event that is set once this replica is to notify."""
+
+    path: Path
+    namespace: str
+    is_elected: asyncio.Event
 
 
 @dataclass(slots=True)
 class _WatchedKind(Generic[T]):
-    """One informer. `followed` holds the keys whose last state the notifier has seen."""
+    """One informer. `is_own` selects the objects that this replica reconciles."""
 
     informer: Informer[T]
     get_summary: Callable[[T], ObjectSummary]
     is_own: Callable[[T], bool] = lambda _value: True
-    followed: set[NamespacedName] = field(default_factory=set)
 
     def list_states(self) -> Iterator[ResourceState]:
         kind = self.informer.resource.gvk.kind
         for key, value in self.informer.cache.items():
             if self.is_own(value):
                 summary = self.get_summary(value)
-                topics = frozenset(problem.topic.value for problem in list_problems(kind, summary))
+                # A halt would otherwise raise an alert for every device of the fleet.
+                topics = frozenset(item.topic.value for item in list_problems(kind, summary) if not item.is_shared)
                 yield ResourceState(kind, key, summary, topics)
 
-    def report_change(self, notifier: "Notifier", key: NamespacedName, old: T | None, new: T | None) -> None:
-        if new is None or not self.is_own(new):
-            self.followed.discard(key)
-            return
-        before = self.get_summary(old) if old is not None and key in self.followed else None
-        self.followed.add(key)
-        gvk, summary = self.informer.resource.gvk, self.get_summary(new)
-        notifier.observe_change(Subject(gvk.api_version, gvk.kind, key, summary.uid), before, summary)
+    async def follow(self, notifier: "Notifier", clock: Clock) -> None:
+        def on_change(change: CacheChange[T]) -> None:
+            old, new = change.values
+            if new is not None:
+                subject, summary = self._describe(change.key, new)
+                notifier.observe_change(subject, None if old is None else self.get_summary(old), summary)
 
-    def report_takeovers(self, notifier: "Notifier") -> None:
-        for key, value in self.informer.cache.items():
-            if self.is_own(value) != (key in self.followed):
-                self.report_change(notifier, key, None, value)
+        self.informer.add_handler(on_change)
+        while True:
+            await self.informer.synced.wait()
+            if self.informer.usable:
+                objects = (self._describe(key, value) for key, value in self.informer.cache.items())
+                notifier.observe_kind(self.informer.resource.gvk.kind, objects)
+            await clock.sleep(SWEEP_S)
+
+    def _describe(self, key: NamespacedName, value: T) -> tuple[Subject, ObjectSummary]:
+        gvk, summary = self.informer.resource.gvk, self.get_summary(value)
+        return Subject(gvk.api_version, gvk.kind, key, summary.uid), summary
 
 
 class ResourceMonitor:
     """Watches every kind that has a readiness, each from the moment that its domain starts."""
 
-    def __init__(self, controllers: Controllers, *, holds: HoldsSource, notifier: "Notifier | None") -> None:
-        self._notifier = notifier
+    def __init__(self, controllers: Controllers, *, holds: HoldsSource) -> None:
+        self._has_new_kind = asyncio.Event()
         self._kinds: list[_WatchedKind[Any]] = []
 
         def holds_sync(sync: JsonObject) -> bool:
@@ -94,12 +111,18 @@ class ResourceMonitor:
         for kind in self._kinds:
             yield from kind.list_states()
 
-    async def follow_takeovers(self, clock: Clock) -> None:
-        """Run until cancelled."""
-        while self._notifier is not None:
-            await clock.sleep(TAKEOVER_S)
-            for kind in self._kinds:
-                kind.report_takeovers(self._notifier)
+    async def notify(self, notifier: "Notifier", store: "RecordStore", is_elected: asyncio.Event, clock: Clock) -> None:
+        """Feed the notifier from the election of this replica on, until cancelled."""
+        await is_elected.wait()
+        await notifier.resume(store)
+        async with asyncio.TaskGroup() as group:
+            started = 0
+            while True:
+                for kind in self._kinds[started:]:
+                    group.create_task(kind.follow(notifier, clock), name="notify")
+                started = len(self._kinds)
+                self._has_new_kind.clear()
+                await self._has_new_kind.wait()
 
     def _watch_trimmed(self, *informers: Informer[Any]) -> None:
         for informer in informers:
@@ -107,12 +130,7 @@ class ResourceMonitor:
 
     def _watch(self, kind: _WatchedKind[T]) -> None:
         self._kinds.append(kind)
-        if (notifier := self._notifier) is not None:
-
-            def on_change(change: CacheChange[T]) -> None:
-                kind.report_change(notifier, change.key, *change.values)
-
-            kind.informer.add_handler(on_change)
+        self._has_new_kind.set()
 
 
 @asynccontextmanager
@@ -121,16 +139,19 @@ async def run_monitoring(
     metrics: Metrics,
     events: EventRecorder,
     *,
-    clock: Clock,
-    path: Path | None,
+    client: KubeClient,
+    notify: NotifyOptions | None,
     holds: HoldsSource,
 ) -> AsyncIterator[None]:
-    """Export the per-object metrics and, with a settings file, send notifications for the duration of the context."""
-    notifier = None if path is None else _build_notifier(path, metrics, events, clock)
-    monitor = ResourceMonitor(controllers, holds=holds, notifier=notifier)
+    """Export the per-object metrics and, with `notify`, send notifications for the duration of the context."""
+    monitor, clock, tasks = ResourceMonitor(controllers, holds=holds), client.clock, []
     metrics.resources.read, metrics.resources.clock = monitor.list_states, clock
-    work = () if notifier is None else (notifier.run(), monitor.follow_takeovers(clock))
-    tasks = [asyncio.create_task(coroutine, name="notify") for coroutine in work]
+    if notify is not None:
+        from gitops_ctl.notify.record import RecordStore  # noqa: PLC0415
+
+        notifier, store = _build_notifier(notify.path, metrics, events, clock), RecordStore(client, notify.namespace)
+        work = (notifier.run(), monitor.notify(notifier, store, notify.is_elected, clock))
+        tasks = [asyncio.create_task(coroutine, name="notify") for coroutine in work]
     try:
         yield
     finally:

@@ -25,6 +25,7 @@ class Problem:
     Attributes:
         instance: tells it from other problems with this topic and reason, such as by a commit.
         url: a page on which to act.
+        is_shared: many objects have it for one cause, so it is announced once for their namespace.
     """
 
     topic: Topic
@@ -32,6 +33,12 @@ class Problem:
     message: str
     instance: str = ""
     url: str = ""
+    is_shared: bool = False
+
+    @property
+    def is_failure(self) -> bool:
+        """True if it must be delivered, however long an endpoint is away."""
+        return self.topic in (Topic.ROLLOUT_FAILED, Topic.COMMIT_REFUSED)
 
     @property
     def identity(self) -> tuple[str, str, str]:
@@ -60,7 +67,8 @@ class Notification:
     @property
     def fingerprint(self) -> str:
         """The same for the same problem, also across managers."""
-        return shorten_digest([self.subject.uid, *self.problem.identity])
+        owner = self.subject.key.namespace if self.problem.is_shared else self.subject.uid
+        return shorten_digest([owner, *self.problem.identity])
 
     @property
     def id(self) -> str:

@@ -18,8 +18,11 @@ from gitops_ctl.telemetry.logs import get_logger
 from gitops_ctl.telemetry.notification_metrics import NotificationMetrics
 
 MAX_QUEUED: Final = 1000
+MAX_QUEUED_FAILURES: Final = 20_000
+"""A failure is still queued when other notifications find the queue full."""
 MAX_BATCH: Final = 200
 MAX_AGE_S: Final = 3600.0
+"""A failure never expires."""
 GATHER_S: Final = 1.0
 """One commit often affects many objects; they should share a message."""
 BURST: Final = 5
@@ -46,19 +49,25 @@ class NotifyDependencies:
 class Outbox:
     """Delivers notifications in order. `endpoint` and `cluster` may be replaced while it runs."""
 
-    def __init__(self, endpoint: Endpoint, cluster: str, deps: NotifyDependencies) -> None:
-        self.endpoint, self.cluster, self._deps = endpoint, cluster, deps
+    def __init__(self, endpoint: Endpoint, cluster: str, deps: NotifyDependencies, on_done: Callable[[], None]) -> None:
+        """`on_done` is called when notifications have left the queue."""
+        self.endpoint, self.cluster, self._deps, self._on_done = endpoint, cluster, deps, on_done
         self._queue: deque[tuple[float, Notification]] = deque()
         self._is_filled = asyncio.Event()
         self._bucket = TokenBucket(rate=1 / INTERVAL_S, burst=BURST)
-        self._metrics = deps.metrics.add_endpoint(endpoint.name, count_queued=self._queue.__len__)
+        self._metrics = deps.metrics.add_endpoint(endpoint.name, count_queued=lambda: len(self._queue))
         self._retry_s = 0.0
         self._last_failure = ""
         self._has_overflowed = False
 
+    @property
+    def queued(self) -> list[Notification]:
+        """What is not delivered yet, including the message that is being sent."""
+        return [notification for _, notification in self._queue]
+
     def add(self, notification: Notification) -> None:
         """Queue a notification, or drop it if the queue is full."""
-        if len(self._queue) < MAX_QUEUED:
+        if len(self._queue) < (MAX_QUEUED_FAILURES if notification.problem.is_failure else MAX_QUEUED):
             self._queue.append((self._deps.clock.boot_s(), notification))
             self._is_filled.set()
             return
@@ -81,11 +90,10 @@ class Outbox:
                 self._retry_s, self._last_failure, self._has_overflowed = 0.0, "", False
 
     def _drop_expired(self) -> None:
-        oldest_s, count = self._deps.clock.boot_s() - MAX_AGE_S, 0
-        while self._queue and self._queue[0][0] < oldest_s:
-            self._queue.popleft()
-            count += 1
-        if count:
+        oldest_s, before = self._deps.clock.boot_s() - MAX_AGE_S, len(self._queue)
+        self._queue = deque((at_s, item) for at_s, item in self._queue if at_s >= oldest_s or item.problem.is_failure)
+        if count := before - len(self._queue):
+            self._on_done()
             self._metrics.dropped.inc(count)
             log.warning("notifications expired", endpoint=self.endpoint.name, count=count)
 
@@ -102,6 +110,7 @@ class Outbox:
         else:
             for _ in batch:
                 self._queue.popleft()
+            self._on_done()
             self._retry_s, self._last_failure = 0.0, ""
             self._metrics.delivered.inc(len(batch))
             self._metrics.up.set(1)

@@ -11,7 +11,9 @@ from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.notify.model import Problem, Topic
 
 CATCH_UP: Final = timedelta(minutes=10)
-"""A manager announces the problems that an object already has if they are this young: they may not have been sent."""
+"""Without a record of what was sent, the problems that an object already has are announced if they are this young."""
+FAILURE_CATCH_UP: Final = timedelta(days=1)
+"""The same for a failure, for which a repeat is better than a loss."""
 
 _DIGEST: Final = re.compile(r"[0-9a-f]{12,}")
 
@@ -22,9 +24,13 @@ def list_problems(kind: str, summary: ObjectSummary) -> tuple[Problem, ...]:
 
 
 def plan_notifications(kind: str, old: ObjectSummary | None, new: ObjectSummary, *, now: datetime) -> list[Problem]:
-    """Return the problems to announce after a change. `old` is None for an object that this manager first sees."""
+    """Return the problems to announce after a change. `old` is None if nothing is known of the object's past."""
     if old is None:
-        return list(list_problems(kind, new)) if new.changed_at >= to_rfc3339(now - CATCH_UP) else []
+        return [
+            problem
+            for problem in list_problems(kind, new)
+            if new.changed_at >= to_rfc3339(now - (FAILURE_CATCH_UP if problem.is_failure else CATCH_UP))
+        ]
     known = {problem.identity for problem in list_problems(kind, old)}
     problems = [problem for problem in list_problems(kind, new) if problem.identity not in known]
     if new.repaired_at > old.repaired_at:
@@ -60,24 +66,34 @@ def _check_proposal(proposal: ObjectSummary) -> Iterator[Problem]:
 
 def _check_config(config: ObjectSummary) -> Iterator[Problem]:
     ready = config.ready
+    if config.halt is not None:
+        digest, message = config.halt
+        yield Problem(Topic.ROLLOUT_FAILED, "CommitFailed", message, digest, is_shared=True)
     if config.phase == "Drifted":
         yield Problem(Topic.DRIFT, ready.reason, ready.message)
     elif ready.reason in ("ConsentRequired", "Restored"):
         yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
-    elif ready.reason == "ApplyFailed" or (
+    elif ready.reason in ("ApplyFailed", "TaskTimeout") or (
         config.phase == "Failed" and config.get_condition("Stalled").status == "True"
     ):
-        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
+        # A correction that fails for the same reason is another failure.
+        yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message, config.attempted)
 
 
 def _check_rollout(rollout: ObjectSummary) -> Iterator[Problem]:
     ready, resume = rollout.ready, rollout.get_condition("CanaryResumeRequired")
-    if rollout.phase == "Failed":
+    if rollout.phase == "Failed" or _is_halted(rollout):
         yield Problem(Topic.ROLLOUT_FAILED, ready.reason, ready.message)
-    elif rollout.phase == "AwaitingApproval":
+    if rollout.phase == "AwaitingApproval":
         yield Problem(Topic.APPROVAL_WAITING, ready.reason, ready.message, _find_plan_digest(ready.message))
     elif rollout.phase == "Paused" and resume.status == "True":
         yield Problem(Topic.APPROVAL_WAITING, resume.type, ready.message)
+
+
+def _is_halted(rollout: ObjectSummary) -> bool:
+    """Return True if a rollout has stopped although nobody paused it."""
+    is_fenced = any(rollout.get_condition(kind).status == "True" for kind in ("PolicyChanged", "SourceChanged"))
+    return rollout.ready.reason in ("RevisionRefused", "ApproverRevoked") or (is_fenced and rollout.phase == "Paused")
 
 
 def _find_plan_digest(message: str) -> str:

@@ -1,4 +1,7 @@
-"""A manager process notifies and exports per-object metrics, while one endpoint is dead and another never responds."""
+"""A manager process notifies and exports per-object metrics, while one endpoint is dead and another never responds.
+
+The next manager delivers what was left.
+"""
 
 import aiohttp
 import pytest
@@ -52,6 +55,12 @@ async def test_a_dead_and_a_slow_endpoint_lose_no_reconcile_and_are_reported(man
         notes = await until(list_failures, what="both failures are Events", timeout_s=90)
         text = await scrape(port)
         assert await process.terminate() == 0
+
+        # The next manager sends what still waits, although the drift was only an Event.
+        write_settings(path, {**endpoints[0], "webhook": receiver.webhook("back")["webhook"]}, endpoints[2])
+        await managed.start("second", options=[f"--notifications-file={path}"])
+        await until(lambda: receiver.count("back"), what="the endpoint that was dead gets its notifications")
+        assert receiver.list_verified("back") == receiver.list_verified("good")
 
     drift, refusal = receiver.list_verified("good")
     assert (drift["topic"], drift["reason"], drift["object"]["name"]) == ("Drift", "DriftRepaired", "site")

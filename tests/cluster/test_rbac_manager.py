@@ -16,6 +16,7 @@ from tests.support.cluster.managed_proposal import propose_and_withdraw
 from tests.support.cluster.managed_topology import peers_defined, schedule_and_retire
 from tests.support.cluster.manager_process import Managed, managed_tenant, manager_plane  # noqa: F401
 from tests.support.cluster.rbac import Permission, denied, is_of_a_switch, needs_of, rights_of, unused
+from tests.support.notify.endpoints import write_settings
 from tests.support.sync.harness import DEEP, until
 from tools.render_install import install_objects
 
@@ -104,7 +105,11 @@ def everything_that_is_watched() -> str:
 async def full_cycle(managed: Managed) -> None:
     """Bootstrap, apply, drift, prune, refusal, scheduling, refusal again, restart of the manager, deletion, hand-over of the Lease."""
     tenant = managed.tenant
-    first = await managed.start()
+    # It hears of nothing, but the manager keeps its record.
+    endpoint = {"name": "none", "chat": "unused", "topics": ["Test"]}
+    first = await managed.start(
+        options=[f"--notifications-file={write_settings(managed.directory / 'n.yaml', endpoint)}"]
+    )
     await tenant.until_applied(tenant.root)
     good = await managed.push({"site/all.yaml": everything_that_is_watched(), "site/more.yaml": config_map("more")})
     await _until_recorded(managed, good)

@@ -80,7 +80,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The notification endpoint {{ $labels.receiver }} accepts no message."
-          description: "Notifications are dropped after an hour. The log of the manager has the cause, with the code GC3063."
+          description: "Notifications other than failures are dropped after an hour. The log of the manager has the cause, with the code GC3063."
       - alert: GitopsCtlNotificationsDropped
         expr: sum by (receiver) (increase(gitops_ctl_notifications_dropped_total[1h])) > 0
         labels: {severity: warning}

@@ -219,11 +219,12 @@ def test_nobody_is_impersonated_but_the_accounts_of_tenants(objects):
 def test_no_right_reaches_rbac_or_workloads(objects):
     """The manager applies as the accounts of Syncs, so beside looking it has no right over what is applied.
 
-    What scheduling writes is its own: the next test names it.
+    What scheduling writes is its own: the next test names it. So is the record of notifications.
     """
+    record = {"resources": ["configmaps"], "resourceNames": ["gitops-ctl-notifications"], "verbs": ["get", "patch"]}
     for rule in rules_of([obj for obj in objects if obj["metadata"]["name"] != SCHEDULING]):
         ours = {"gitops-ctl.dev", "ichor.maesh.dev", "events.k8s.io", "coordination.k8s.io"}
-        if not set(rule["apiGroups"]) <= ours:
+        if not set(rule["apiGroups"]) <= ours and rule != {"apiGroups": [""], **record}:
             assert set(rule["verbs"]) <= {"get", "list", "watch", "impersonate"}
 
 

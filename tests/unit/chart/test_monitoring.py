@@ -51,7 +51,7 @@ def test_the_rules_and_the_dashboard_are_those_of_the_files():
     assert dashboard["metadata"]["labels"]["grafana_dashboard"] == "1"
 
 
-def test_the_endpoints_are_mounted_where_the_flag_points_and_need_no_right():
+def test_the_endpoints_are_mounted_where_the_flag_points_and_need_no_further_right():
     objects, defaults = render({"notifications": {"secretName": "endpoints"}}), render({})
     pod = get_pod(objects)["spec"]
     (container,) = pod["containers"]

@@ -14,7 +14,7 @@ from gitops_ctl.iosxe.worker.model import Readiness
 from gitops_ctl.iosxe.worker.status import set_readiness
 from gitops_ctl.network import cached as network
 from gitops_ctl.notify.model import Topic
-from gitops_ctl.notify.plan import CATCH_UP, list_problems, plan_notifications
+from gitops_ctl.notify.plan import CATCH_UP, FAILURE_CATCH_UP, list_problems, plan_notifications
 from gitops_ctl.rollout.cached import trim_rollout
 from gitops_ctl.rollout.evaluate import status as rollout_status
 from gitops_ctl.rollout.evaluate.status import RolloutPhase, RolloutProgress
@@ -77,13 +77,19 @@ def controller_config(phase, reason):
         (rollout(RolloutPhase.PAUSED), None),
         (rollout(RolloutPhase.EXECUTING), None),
         (rollout(RolloutPhase.FAILED), Topic.ROLLOUT_FAILED),
+        (rollout(RolloutPhase.PAUSED, ready_reason="RevisionRefused"), Topic.ROLLOUT_FAILED),
+        (rollout(RolloutPhase.PAUSED, ready_reason="ApproverRevoked"), Topic.ROLLOUT_FAILED),
+        (rollout(RolloutPhase.PAUSED, fenced="PolicyChanged"), Topic.ROLLOUT_FAILED),
+        (rollout(RolloutPhase.CANCELLED, fenced="PolicyChanged"), None),
         (config(IN_SYNC), None),
+        (config(IN_SYNC, grant={"generation": 1, "state": "Halted"}), Topic.ROLLOUT_FAILED),
         (config(Readiness("Drifted", "DriftDetected", "1 change", "Ready")), Topic.DRIFT),
         (config(Readiness("Pending", "ConsentRequired", "sign")), Topic.APPROVAL_WAITING),
         (config(Readiness("Failed", "Rejected", "refused", "Stalled")), Topic.ROLLOUT_FAILED),
         (config(Readiness("Failed", "Unreachable", "retrying")), None),
         (controller_config("Drifted", "Drifted"), Topic.DRIFT),
         (controller_config("Failed", "ApplyFailed"), Topic.ROLLOUT_FAILED),
+        (controller_config("Failed", "TaskTimeout"), Topic.ROLLOUT_FAILED),
         (controller_config("Failed", "Unreachable"), None),
         (("Proposal", summarize({"status": {"phase": "Open"}})), Topic.APPROVAL_WAITING),
         (("Proposal", summarize({"status": {"phase": "Merged"}})), None),
@@ -99,10 +105,19 @@ def test_only_a_new_problem_is_announced():
     assert [problem.instance for problem in plan_notifications(kind, first, second, now=NOW)] == ["b" * 40]
 
 
-def test_a_new_manager_announces_only_recent_problems():
-    kind, refused = source("a" * 40)
-    assert len(plan_notifications(kind, None, refused, now=NOW + CATCH_UP)) == 1
-    assert plan_notifications(kind, None, refused, now=NOW + CATCH_UP + timedelta(seconds=1)) == []
+@pytest.mark.parametrize(
+    ("state", "age"), [(source("a" * 40), FAILURE_CATCH_UP), (sync(prune_blocked="needs a consent"), CATCH_UP)]
+)
+def test_without_a_record_only_recent_problems_are_announced(state, age):
+    kind, summary = state
+    assert len(plan_notifications(kind, None, summary, now=NOW + age)) == 1
+    assert plan_notifications(kind, None, summary, now=NOW + age + timedelta(seconds=1)) == []
+
+
+def test_a_correction_that_fails_for_the_same_reason_is_a_new_problem():
+    failed = Readiness("Failed", "EditRefused", "refused", "Stalled")
+    (kind, first), (_, second) = config(failed), config(failed, observedGeneration=2)
+    assert [problem.reason for problem in plan_notifications(kind, first, second, now=NOW)] == ["EditRefused"]
 
 
 @pytest.mark.parametrize(("trigger", "reasons"), [("Drift", ["DriftRepaired"]), ("Change", [])])
