@@ -20,7 +20,15 @@ from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, DEPLOYMENT, POD, ROL
 from gitops_ctl.kube.runtime.events import Emit
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions, WorkerAccess
 from gitops_ctl.managed_topology.settlement import format_object
-from gitops_ctl.managed_topology.workers.audit import Exposure, fetch_access, find_exposures, uses_account
+from gitops_ctl.managed_topology.workers.audit import (
+    GRANTS,
+    AccessObjects,
+    AccountAudit,
+    Exposure,
+    audit_account,
+    fetch_access,
+    uses_account,
+)
 from gitops_ctl.managed_topology.workers.fence import MutationFence
 from gitops_ctl.managed_topology.workers.plan import (
     ACCOUNT_EPOCH,
@@ -68,23 +76,37 @@ class AccountRotator:
     async def advance(self, tenant: WorkerNamespace) -> dict[Plane, AccountVerdict]:
         """Take the steps that are possible now, for both planes."""
         observed = await fetch_access(self._client, tenant) if self._options.quarantine else None
-        exposures = {plane: find_exposures(observed, tenant, plane) if observed else [] for plane in Plane}
+        planes = [plane for plane in Plane if get_access(plane, self._options) is not WorkerAccess.DISABLED]
+        found = {plane: await self._inspect(tenant, plane, observed) for plane in planes}
+        verdicts = dict.fromkeys(Plane, AccountVerdict(AccountState.CURRENT))
         # Exposed accounts first, so that an error in the other plane does not delay them.
-        planes = sorted(Plane, key=lambda plane: not exposures[plane])
-        return {plane: await self._advance_plane(tenant, plane, exposures[plane]) for plane in planes}
+        for plane in sorted(planes, key=lambda plane: not found[plane][1].exposures):
+            verdicts[plane] = await self._advance_plane(tenant, plane, *found[plane])
+        return verdicts
 
-    async def _advance_plane(self, tenant: WorkerNamespace, plane: Plane, exposures: list[Exposure]) -> AccountVerdict:
-        if get_access(plane, self._options) is WorkerAccess.DISABLED:
-            return AccountVerdict(AccountState.CURRENT)
+    async def _inspect(
+        self, tenant: WorkerNamespace, plane: Plane, observed: AccessObjects | None
+    ) -> tuple[JsonObject | None, AccountAudit]:
         account = await self._client.find(SERVICE_ACCOUNT.path(tenant.namespace, tenant.accounts[plane]))
+        recorded = _get_annotation(account, GRANTS)
+        return account, audit_account(observed, tenant, plane, recorded=recorded) if observed else AccountAudit()
+
+    async def _advance_plane(
+        self, tenant: WorkerNamespace, plane: Plane, account: JsonObject | None, audit: AccountAudit
+    ) -> AccountVerdict:
         if account is not None and not is_worker_object(account):
             return AccountVerdict(AccountState.CURRENT)  # applying it reports the collision
-        if cause := format_list(list(map(str, exposures)), limit=3) or _get_annotation(account, QUARANTINED):
-            await self._quarantine(tenant, plane, account, exposures, cause)
+        if cause := format_list(list(map(str, audit.exposures)), limit=3) or _get_annotation(account, QUARANTINED):
+            await self._quarantine(tenant, plane, account, audit.exposures, cause)
             return AccountVerdict(AccountState.WITHHELD, cause)
+        for resource, binding in audit.retired:
+            await self._delete(resource, binding)
         if account is not None and not _is_terminating(account):
             is_current = _get_annotation(account, ACCOUNT_EPOCH) == tenant.epoch
-            return AccountVerdict(AccountState.CURRENT if is_current else await self._rotate(tenant, plane, account))
+            state = AccountState.CURRENT if is_current else await self._rotate(tenant, plane, account)
+            if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
+                await self._annotate(account, GRANTS, audit.grants)  # before any of them is applied
+            return AccountVerdict(state)
         left = await self._stop_workloads(tenant, plane) or (account and format_object("ServiceAccount", account))
         if left:
             note = f"the new account is created once {left} is gone"
@@ -115,11 +137,7 @@ class AccountRotator:
         self._emit(account or _build_ref(tenant, plane), "Warning", code.reason, f"{cause}; {code.fix}")
         if account is not None and not _get_annotation(account, QUARANTINED):
             log.warning("worker account quarantined", namespace=tenant.namespace, plane=plane.value, cause=cause)
-            # Only the UID is a precondition, so that other writes to the account cannot delay this one.
-            mark: JsonObject = {"uid": get_str(account, "metadata", "uid"), "annotations": {QUARANTINED: cause}}
-            self._require_leader()
-            path = SERVICE_ACCOUNT.path(tenant.namespace, tenant.accounts[plane])
-            await self._client.patch_merge(path, {"metadata": mark}, manager=FIELD_MANAGER_TOPOLOGY)
+            await self._annotate(account, QUARANTINED, cause)
         removable = [item for item in exposures if item.is_removable]
         for grant in (item for item in removable if item.resource is not POD):
             await self._delete(grant.resource, grant.obj)
@@ -127,6 +145,13 @@ class AccountRotator:
         await self._stop_workloads(tenant, plane)
         for pod in (item for item in removable if item.resource is POD):
             await self._delete(POD, pod.obj)
+
+    async def _annotate(self, account: JsonObject, key: str, value: str) -> None:
+        """Only the UID is a precondition, so that other writes to the account cannot delay this one."""
+        namespace, name, uid = (get_str(account, "metadata", field) for field in ("namespace", "name", "uid"))
+        patch: JsonObject = {"metadata": {"uid": uid, "annotations": {key: value or None}}}
+        self._require_leader()
+        await self._client.patch_merge(SERVICE_ACCOUNT.path(namespace, name), patch, manager=FIELD_MANAGER_TOPOLOGY)
 
     async def _revoke(self, tenant: WorkerNamespace, plane: Plane, account: JsonObject | None) -> None:
         for item in desired_objects(tenant, self._options):

@@ -1,9 +1,15 @@
-"""Finds signs that a worker's ServiceAccount has other permissions or other users than the manager gave it."""
+"""Finds signs that a worker's ServiceAccount has other permissions or other users than the manager gave it.
 
-from collections.abc import Iterator, Sequence
+Another release may have given it other Roles and bindings. So each manager records on the account, which only it can
+change, what it is about to grant, and the next one accepts that until it has replaced it.
+"""
+
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
+from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
+from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.json_value import JsonObject, get_bool, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import CLUSTER_ROLE_BINDING, POD, ROLE, ROLE_BINDING, SECRET, Resource
@@ -20,9 +26,13 @@ from gitops_ctl.managed_topology.workers.plan import (
     username,
 )
 
+GRANTS: Final = "topology.cisco.vk/worker-grants"
+"""Annotation of an account: the digests of the Roles and bindings that a manager may have written for it."""
+
 _TOKEN_SECRETS: Final = "type=kubernetes.io/service-account-token"  # noqa: S105  a selector
 _TOKEN_ACCOUNT: Final = "kubernetes.io/service-account.name"  # noqa: S105  an annotation
 _ACCOUNT_PREFIX: Final = "system:serviceaccount:"
+_GRANTING: Final = (ROLE, ROLE_BINDING, CLUSTER_ROLE_BINDING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +60,20 @@ class AccessObjects:
     roles: Sequence[JsonObject]
     token_secrets: Sequence[JsonObject]
     pods: Sequence[JsonObject]
+
+
+@dataclass(frozen=True, slots=True)
+class AccountAudit:
+    """The findings for one account.
+
+    Attributes:
+        retired: the bindings of another release that this one does not have.
+        grants: the new value of the annotation `GRANTS`.
+    """
+
+    exposures: Sequence[Exposure] = ()
+    retired: Sequence[tuple[Resource, JsonObject]] = ()
+    grants: str = ""
 
 
 async def fetch_access(client: KubeClient, tenant: WorkerNamespace) -> AccessObjects:
@@ -91,12 +115,66 @@ def uses_account(pod: JsonObject, account: str) -> bool:
     return get_str(pod, "spec", "serviceAccountName") == account and not has_ended
 
 
-def find_exposures(observed: AccessObjects, tenant: WorkerNamespace, plane: Plane) -> list[Exposure]:
-    """Return everything that exposes a plane's account."""
-    account, planned = tenant.accounts[plane], list(_iter_possible_objects(tenant, plane))
+def audit_account(observed: AccessObjects, tenant: WorkerNamespace, plane: Plane, *, recorded: str) -> AccountAudit:
+    """Compare a plane's access with the plan and with `recorded`, the account's annotation `GRANTS`."""
+    planned = [item for item in _iter_possible_objects(tenant, plane) if item.resource in _GRANTING]
+    written = [
+        (resource, obj)
+        for resource, obj in _iter_own_grants(observed, tenant, plane)
+        # Anyone can name a field manager, so it counts only for an account that has no record yet.
+        if (_digest_grant(obj) in recorded.split() if recorded else _is_applied_by_manager(obj))
+    ]
+    grants = {*(_digest_grant(item.manifest or {}) for item in planned), *(_digest_grant(obj) for _, obj in written)}
+    names = {(item.resource, item.name) for item in planned}
+    return AccountAudit(
+        exposures=find_exposures(observed, tenant, plane, grants),
+        retired=[(kind, obj) for kind, obj in written if (kind, get_str(obj, "metadata", "name")) not in names],
+        grants=" ".join(sorted(grants)),
+    )
+
+
+def _iter_own_grants(
+    observed: AccessObjects, tenant: WorkerNamespace, plane: Plane
+) -> Iterator[tuple[Resource, JsonObject]]:
+    """Yield the labelled bindings of a plane's account, and the labelled Roles that have a planned name."""
+    user = username(tenant.namespace, tenant.accounts[plane])
+    names = {item.name for item in _iter_possible_objects(tenant, plane) if item.resource is ROLE}
+    for binding in filter(is_worker_object, observed.bindings):
+        if user in list_account_subjects(binding):
+            yield _get_binding_resource(binding), binding
+    for role in filter(is_worker_object, observed.roles):
+        if get_str(role, "metadata", "name") in names:
+            yield ROLE, role
+
+
+def _is_applied_by_manager(obj: JsonObject) -> bool:
+    return any(
+        get_str(entry, "manager") == FIELD_MANAGER_TOPOLOGY
+        and {"f:rules", "f:roleRef"} & get_object(entry, "fieldsV1").keys()
+        for entry in get_objects(obj, "metadata", "managedFields")
+    )
+
+
+def _digest_grant(obj: JsonObject) -> str:
+    """Identify what a Role or a binding grants. The object names of a rule follow the devices with a delay."""
+    metadata, role = get_object(obj, "metadata"), get_object(obj, "roleRef")
+    rules = [{**rule, "resourceNames": bool(get_list(rule, "resourceNames"))} for rule in get_objects(obj, "rules")]
+    names = [get_str(metadata, "name"), get_str(role, "kind"), get_str(role, "name")]
+    return digest(["namespace" in metadata, names, rules])[-32:]
+
+
+def find_exposures(
+    observed: AccessObjects, tenant: WorkerNamespace, plane: Plane, grants: Collection[str]
+) -> list[Exposure]:
+    """Return everything that exposes a plane's account. `grants` identifies the Roles and bindings that do not."""
+    account = tenant.accounts[plane]
     return [
-        *_check_bindings(observed.bindings, username(tenant.namespace, account), planned),
-        *_check_roles(observed.roles, planned),
+        *_check_bindings(observed.bindings, username(tenant.namespace, account), grants),
+        *(
+            Exposure(ROLE, role, "has rules that the manager did not write", is_removable=True)
+            for resource, role in _iter_own_grants(observed, tenant, plane)
+            if resource is ROLE and _digest_grant(role) not in grants
+        ),
         *(
             Exposure(SECRET, secret, "holds a token that is bound to no Pod", is_removable=False)
             for secret in observed.token_secrets
@@ -119,37 +197,22 @@ def _iter_possible_objects(tenant: WorkerNamespace, plane: Plane) -> Iterator[De
             yield from (item for item in objects if item.plane is plane and item.manifest is not None)
 
 
-def _check_bindings(bindings: Sequence[JsonObject], user: str, planned: Sequence[DesiredObject]) -> Iterator[Exposure]:
-    expected = {_get_grant(item.manifest or {}) for item in planned}
+def _check_bindings(bindings: Sequence[JsonObject], user: str, grants: Collection[str]) -> Iterator[Exposure]:
     for binding in bindings:
         if user not in list_account_subjects(binding):
             continue
-        resource = ROLE_BINDING if get_str(binding, "metadata", "namespace") else CLUSTER_ROLE_BINDING
+        resource = _get_binding_resource(binding)
         is_ours, is_alone = is_worker_object(binding), len(get_list(binding, "subjects")) == 1
         role = f"{get_str(binding, 'roleRef', 'kind')} {get_str(binding, 'roleRef', 'name')}"
-        if is_ours and _get_grant(binding) in expected:
+        if is_ours and _digest_grant(binding) in grants:
             if not is_alone:
                 yield Exposure(resource, binding, f"also gives {role} to other subjects", is_removable=True)
         else:
             yield Exposure(resource, binding, f"gives {role} to the account", is_alone and resource is ROLE_BINDING)
 
 
-def _get_grant(binding: JsonObject) -> tuple[bool, str, str, str]:
-    metadata, role = get_object(binding, "metadata"), get_object(binding, "roleRef")
-    return "namespace" in metadata, get_str(metadata, "name"), get_str(role, "kind"), get_str(role, "name")
-
-
-def _check_roles(roles: Sequence[JsonObject], planned: Sequence[DesiredObject]) -> Iterator[Exposure]:
-    expected = {item.name: _get_rules(item.manifest or {}) for item in planned if item.resource is ROLE}
-    for role in roles:
-        name = get_str(role, "metadata", "name")
-        if is_worker_object(role) and name in expected and _get_rules(role) != expected[name]:
-            yield Exposure(ROLE, role, "has rules that the manager did not write", is_removable=True)
-
-
-def _get_rules(role: JsonObject) -> list[JsonObject]:
-    """Return the rules without their object names, which follow the devices with a delay."""
-    return [{**rule, "resourceNames": bool(get_list(rule, "resourceNames"))} for rule in get_objects(role, "rules")]
+def _get_binding_resource(binding: JsonObject) -> Resource:
+    return ROLE_BINDING if get_str(binding, "metadata", "namespace") else CLUSTER_ROLE_BINDING
 
 
 def _is_worker_pod(pod: JsonObject, account: str, plane: Plane) -> bool:

@@ -4,14 +4,17 @@ from collections.abc import Awaitable, Callable
 from dataclasses import replace
 from functools import partial
 from typing import Any
+from unittest import mock
 
 import pytest
 
+from gitops_ctl.api.names import FIELD_MANAGER_TOPOLOGY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.fleet import names
 from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from gitops_ctl.managed_topology.admission_check import verify_policies
 from gitops_ctl.managed_topology.options import WorkerAccess
+from gitops_ctl.managed_topology.workers import plan
 from gitops_ctl.managed_topology.workers.plan import ACCOUNT_EPOCH
 from tests.support.managed_topology.harness import (
     DEPLOYMENTS,
@@ -28,6 +31,7 @@ from tests.unit.managed_topology.test_controller_workers import ACCOUNTS, BINDIN
 
 RBAC = "/apis/rbac.authorization.k8s.io/v1"
 PODS = f"/api/v1/namespaces/{NAMESPACE}/pods"
+ROLE = f"{RBAC}/namespaces/{NAMESPACE}/roles/{NETWORK_ACCOUNT}-secrets"
 AUDITED = replace(OPTIONS, quarantine=True)
 SUBJECT = {"kind": "ServiceAccount", "name": NETWORK_ACCOUNT, "namespace": NAMESPACE}
 SOMEBODY = {"kind": "User", "name": "somebody@example.net"}
@@ -110,7 +114,8 @@ def test_accounts_without_an_epoch_are_replaced_once_in_order() -> None:
         harness.writes.clear()
         await harness.start(AUDITED)
         await harness.clock.sleep(700.0)
-        assert [call.path for call in harness.writes if not call.path.endswith("/access-1/status")] == []
+        written = [call.path for call in harness.writes if not call.path.endswith("/access-1/status")]
+        assert sorted(written) == [f"{ACCOUNTS}/{name}" for name in sorted(before)]  # the record of their grants
 
     with_device_harness(scenario)
 
@@ -193,7 +198,7 @@ async def add_pod(harness: DeviceHarness, account: str = NETWORK_ACCOUNT) -> Non
 
 async def widen_role(harness: DeviceHarness) -> None:
     rules: Any = [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}]
-    await harness.admin.patch_merge(f"{RBAC}/namespaces/{NAMESPACE}/roles/{NETWORK_ACCOUNT}-secrets", {"rules": rules})
+    await harness.admin.patch_merge(ROLE, {"rules": rules})
 
 
 async def share_binding(harness: DeviceHarness) -> None:
@@ -267,6 +272,73 @@ def test_nothing_else_causes_a_quarantine() -> None:
         await harness.start(replace(AUDITED, network=WorkerAccess.READ_ONLY))
         assert await list_replaced(harness, before, after_s=400) == set()
         assert not list_notes(harness, ErrorCode.WORKER_QUARANTINED)
+
+    with_device_harness(scenario)
+
+
+def build_wider_object(
+    resource: Any, at: str, name: str, plane: Any, body: Any, build: Any = plan._build_object
+) -> Any:
+    """Plan as a release would whose Roles have one more verb, and whose cluster-wide bindings have other names."""
+    if "rules" in (body or {}):
+        body = {"rules": [{**rule, "verbs": [*rule["verbs"], "watch"]} for rule in body["rules"]]}
+    return build(resource, at, name if resource.namespaced else f"{name}-v2", plane, body)
+
+
+async def read_grants(harness: DeviceHarness) -> tuple[Any, set[bool]]:
+    bindings: Any = (await harness.admin.list_all(f"{RBAC}/clusterrolebindings")).items
+    names = [item["metadata"]["name"] for item in bindings if item["metadata"]["name"].startswith(NAMESPACE)]
+    return (await harness.get(ROLE))["rules"][0]["verbs"], {name.endswith("-v2") for name in names}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("first", "is_rotated"), [(AUDITED, False), (OPTIONS, False), (AUDITED, True)], ids=["record", "none", "rotation"]
+)
+def test_a_release_with_other_roles_and_its_rollback_cause_no_quarantine(first: Any, is_rotated: bool) -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        before = await begin(harness, first)
+        await harness.stop()
+        with mock.patch.object(plan, "_build_object", build_wider_object):
+            await (restart_in_another_epoch(harness, AUDITED) if is_rotated else harness.start(AUDITED))
+            assert bool(await list_replaced(harness, before)) is is_rotated
+            assert await read_grants(harness) == (["get", "watch"], {True})
+            await harness.stop()
+        await harness.start(AUDITED)
+        assert await list_replaced(harness, await read_uids(harness), after_s=400) == set()
+        assert await read_grants(harness) == (["get"], {False})
+        assert not list_notes(harness, ErrorCode.WORKER_QUARANTINED)
+
+    with_device_harness(scenario)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("first", "field_manager"), [(AUDITED, FIELD_MANAGER_TOPOLOGY), (OPTIONS, "kubectl-edit")])
+def test_a_widening_during_an_upgrade_causes_a_quarantine(first: Any, field_manager: str) -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        before = await begin(harness, first)
+        await harness.stop()
+        rules = [{**rule, "verbs": ["get", "patch"]} for rule in (await harness.get(ROLE))["rules"]]
+        await harness.admin.patch_merge(ROLE, {"rules": rules}, manager=field_manager)
+        with mock.patch.object(plan, "_build_object", build_wider_object):
+            await harness.start(AUDITED)
+            assert await list_replaced(harness, before) == {NETWORK_ACCOUNT}
+            assert await read_grants(harness) == (["get", "watch"], {True})
+
+    with_device_harness(scenario)
+
+
+@pytest.mark.slow
+def test_the_rules_of_an_earlier_release_cannot_be_brought_back() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        with mock.patch.object(plan, "_build_object", build_wider_object):
+            before = await begin(harness, AUDITED)
+            wider = {"rules": (await harness.get(ROLE))["rules"]}
+            await harness.stop()
+        await harness.start(AUDITED)
+        assert await list_replaced(harness, before) == set()
+        await harness.admin.patch_merge(ROLE, wider, manager=FIELD_MANAGER_TOPOLOGY)
+        assert await list_replaced(harness, before, after_s=360) == {NETWORK_ACCOUNT}
 
     with_device_harness(scenario)
 
