@@ -13361,6 +13361,27 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
+  name: gitops-ctl-notifications
+  namespace: gitops-ctl-system
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+rules:
+- apiGroups:
+  - ''
+  resources:
+  - configmaps
+  resourceNames:
+  - gitops-ctl-notifications
+  verbs:
+  - get
+  - patch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
   name: gitops-ctl-scheduling
   namespace: gpustack-system
   labels:
@@ -13418,6 +13439,25 @@ subjects:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
+  name: gitops-ctl-notifications
+  namespace: gitops-ctl-system
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gitops-ctl-notifications
+subjects:
+- kind: ServiceAccount
+  name: gitops-ctl-manager
+  namespace: gitops-ctl-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
   name: gitops-ctl-scheduling
   namespace: gpustack-system
   labels:
@@ -13450,6 +13490,17 @@ data:
   manager: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
   writers: system:serviceaccount:gitops-ctl-system:gitops-ctl-manager
   tenantAccounts: ''
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: gitops-ctl-notifications
+  namespace: gitops-ctl-system
+  labels:
+    app.kubernetes.io/name: gitops-ctl
+    app.kubernetes.io/instance: gitops-ctl
+    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/part-of: gitops-ctl
 ---
 apiVersion: v1
 kind: ConfigMap

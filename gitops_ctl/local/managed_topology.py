@@ -45,8 +45,10 @@ async def install_topology(client: KubeClient, namespace: str, *, create_fleet_p
     await apply_topology_objects(client, namespace, create_fleet_policy=create_fleet_policy)
 
 
-async def apply_topology_objects(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
-    """Apply the device namespace and the chart's objects.
+async def apply_topology_objects(
+    client: KubeClient, namespace: str, *, create_fleet_policy: bool, quarantine: bool = False
+) -> None:
+    """Apply the device namespace and the chart's objects, those for `--worker-quarantine` only with `quarantine`.
 
     Raises:
         GitopsError: the server rejects an object.
@@ -54,6 +56,8 @@ async def apply_topology_objects(client: KubeClient, namespace: str, *, create_f
     mapper = RestMapper(client)
     namespace_object: JsonObject = {"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}}
     for obj in (namespace_object, *load_topology_objects(namespace)):
+        if not quarantine and get_str(obj, "metadata", "name") == "gitops-ctl-quarantine":
+            continue
         if get_str(obj, "metadata", "labels", COMPONENT) != COMPONENT_POLICY:
             await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
         elif create_fleet_policy:

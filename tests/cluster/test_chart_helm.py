@@ -35,6 +35,7 @@ SYSTEM = "gitops-ctl-system"
 MANAGER = f"/apis/apps/v1/namespaces/{SYSTEM}/deployments/gitops-ctl-manager"
 LISTS = f"/api/v1/namespaces/{SYSTEM}/configmaps/gitops-ctl-admission"
 BOOTSTRAPPED = "system:serviceaccount:team-a:gitops-ctl-sync"
+DEVICES = ("--set", "managedTopology.enabled=true")
 EARLIER_LISTS = """
 apiVersion: v1
 kind: ConfigMap
@@ -78,6 +79,10 @@ class Site:
         arguments = ("bootstrap", repo.url, "--allow-file-url", "-n", "team-a", "--path", "site", *expected)
         done = asyncio.run(run_cli(*arguments, kubeconfig=self.plane.kubeconfig))
         assert done.code == 0, done.err
+
+    def has_quarantine(self):
+        (container,) = self.api.get(MANAGER).body["spec"]["template"]["spec"]["containers"]
+        return "--worker-quarantine" in container["args"]
 
     def may_consent(self, user):
         """Return True if admission lets this user write what only the account of a Sync may write."""
@@ -135,26 +140,34 @@ def test_install_bootstrap_upgrade_rollback_uninstall_and_install_again(site):
 
     site.helm("uninstall")
     eventually(lambda: site.may_consent("person"))
-    site.install(*tenant("second"))
+    site.install(*tenant("second"), *DEVICES)
     eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
     assert site.may_consent(BOOTSTRAPPED)
     assert site.api.get(LISTS).body["data"]["workers"] == ""
+    assert site.has_quarantine()
+    site.install(*DEVICES)
+    assert site.has_quarantine()
 
 
-def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account(site):
+def test_an_earlier_release_upgrades_with_its_values_and_keeps_every_account_and_quarantine_off(site):
     (site.chart / "templates/admission-lists.yaml").write_text(EARLIER_LISTS)
     values = site.chart / "values.yaml"
     values.write_text(re.sub("(?m)^ *(runAsUser|selfManaged):.*", "", values.read_text()))
-    site.install(*tenant("first"))
+    values.write_text(values.read_text().replace("quarantine: auto", "quarantine: false"))
+    site.install(*tenant("first"), *DEVICES)
     site.bootstrap()
 
     shutil.copytree(CHART, site.chart, dirs_exist_ok=True)
     site.install("--reuse-values")
+    assert not site.has_quarantine()
     site.install("--reuse-values", "--set", "tenants[0].namespace=default,tenants[0].serviceAccounts={first,second}")
     eventually(lambda: site.may_consent(user("second")) and not site.may_consent("person"))
     assert site.may_consent(BOOTSTRAPPED)
     assert site.may_consent(user("first"))
     assert site.api.get(MANAGER).body["spec"]["template"]["spec"]["securityContext"]["runAsUser"] == 65532
+
+    site.install(*DEVICES)
+    assert not site.has_quarantine()
 
 
 def test_on_openshift_the_platform_assigns_the_user(helm):

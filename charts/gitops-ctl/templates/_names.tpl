@@ -33,3 +33,19 @@ gitops-ctl-manager
 {{- define "gitops-ctl.controllerNamespaces" -}}
 {{ (.Values.networkControllers | default dict).namespaces | default list | toJson }}
 {{- end }}
+
+{{- /* Not empty if quarantine is on. With `auto`, a manager that already runs device workers keeps its setting. */}}
+{{- define "gitops-ctl.quarantine" -}}
+{{- $value := .Values.managedTopology.quarantine }}
+{{- if kindIs "bool" $value }}
+{{- if $value }}on{{ end }}
+{{- else }}
+{{- $live := lookup "apps/v1" "Deployment" .Release.Namespace (include "gitops-ctl.manager" .) }}
+{{- $args := list }}
+{{- range dig "spec" "template" "spec" "containers" list $live }}
+{{- $args = concat $args (.args | default list) }}
+{{- end }}
+{{- $isNew := and (or $live .Release.IsInstall) (not (has "--managed-topology" $args)) }}
+{{- if or $isNew (has "--worker-quarantine" $args) }}on{{ end }}
+{{- end }}
+{{- end }}

@@ -91,7 +91,7 @@ spec:
             {{- if .Values.managedTopology.enabled }}
             - --managed-topology
             - --fleet-policy={{ .Values.managedTopology.fleetPolicy }}
-            {{- if .Values.managedTopology.quarantine }}
+            {{- if include "gitops-ctl.quarantine" . }}
             - --worker-quarantine
             {{- end }}
             {{- end }}

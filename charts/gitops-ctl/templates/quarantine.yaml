@@ -1,5 +1,5 @@
 {{- $topology := .Values.managedTopology }}
-{{- if and $topology.enabled $topology.quarantine $topology.namespaces }}
+{{- if and $topology.enabled $topology.namespaces (include "gitops-ctl.quarantine" .) }}
 {{- $root := . }}
 # Quarantine: the manager watches who is bound to the workers' ServiceAccounts, and who runs as them.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -26,6 +26,7 @@ from gitops_ctl.local.manager import PRODUCT_MANAGER, force_apply, load_product_
 _TOPOLOGY_ARGUMENTS: Final = (
     "--managed-topology",
     "--fleet-policy=gitops-ctl-topology-policy",
+    "--worker-quarantine",
     "--worker-image={image}",
     "--worker-fs-group=65532",
 )
@@ -74,7 +75,7 @@ async def install_product(client: KubeClient, *, image: str, namespace: str) -> 
     for obj in (obj for obj in objects if obj["kind"] != "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
     await wait_until_established(client, mapper)
-    await apply_topology_objects(client, namespace, create_fleet_policy=True)
+    await apply_topology_objects(client, namespace, create_fleet_policy=True, quarantine=True)
     for obj in (obj for obj in objects if obj["kind"] == "Deployment"):
         await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
 

@@ -1,14 +1,17 @@
-"""The manager's permissions and flag for quarantine come with the chart value, and only with it."""
+"""The manager's permissions and flag for quarantine come together. tests/cluster/test_chart_helm.py has the upgrades."""
 
 import pytest
 
 from tools.render_install import chart_objects
 
 
-@pytest.mark.parametrize("is_on", [False, True])
-def test_quarantine_is_opt_in(is_on: bool) -> None:
-    values = {"enabled": True, "namespaces": ["campus"]} | ({"quarantine": True} if is_on else {})
-    objects = chart_objects({"managedTopology": values})
+@pytest.mark.parametrize(
+    ("given", "is_upgrade", "is_on"),
+    [({}, False, True), ({}, True, False), ({"quarantine": False}, False, False), ({"quarantine": True}, True, True)],
+)
+def test_quarantine_is_on_by_default_only_for_a_new_installation(given, is_upgrade: bool, is_on: bool) -> None:
+    values = {"enabled": True, "namespaces": ["campus"], **given}
+    objects = chart_objects({"managedTopology": values}, is_upgrade=is_upgrade)
     (deployment,) = (obj for obj in objects if obj["kind"] == "Deployment")
     granted = {
         (obj["metadata"].get("namespace", ""), resource, verb)
