@@ -13115,8 +13115,16 @@ rules:
   - gitsources/status
   - syncs/status
   - proposals/status
+  - modeldeployments/status
   verbs:
   - patch
+- apiGroups:
+  - gitops-ctl.dev
+  resources:
+  - modeldeployments
+  verbs:
+  - list
+  - watch
 - apiGroups:
   - gitops-ctl.dev
   resources:

@@ -31,11 +31,14 @@ class OptionalDomains:
     scheduling: "OnDemandDomain[SchedulingController] | None"
     fleet: "OnDemandDomain[FleetControllers] | None"
     network: "OnDemandDomain[NetworkControllerManager] | None"
+    models: OnDemandDomain[DomainControllers] | None = None
+    """Answers ModelDeployments if `scheduling` runs none."""
 
     @property
     def enabled(self) -> tuple[OnDemandDomain[DomainControllers], ...]:
         """The domains that may start in this process."""
-        return tuple(domain for domain in (self.cni, self.scheduling, self.fleet, self.network) if domain is not None)
+        domains = (self.cni, self.scheduling, self.fleet, self.network, self.models)
+        return tuple(domain for domain in domains if domain is not None)
 
     def get_drain_ages(self) -> Mapping[str, float | None]:
         """Return the age of each queue's drain in seconds, or None where it is unknown."""
@@ -56,6 +59,7 @@ def prepare_domains(
         scheduling=None if scheduling is None else _prepare_scheduling(shared, scheduling),
         fleet=None if devices is None else _prepare_fleet(shared, devices, intervals),
         network=None if network is None else _prepare_network(shared, network),
+        models=None if scheduling is None or scheduling.model_namespaces else _prepare_models(shared),
     )
 
 
@@ -84,6 +88,15 @@ def _prepare_scheduling(
     kueue = partial(wait_for_group, shared.client, resources.KUEUE_GROUP)
     kinds = (resources.TOPOLOGY_SOURCE, *([resources.MODEL_DEPLOYMENT] if options.model_namespaces else []))
     return OnDemandDomain("scheduling", build, [*_watch_for(shared, *kinds), kueue])
+
+
+def _prepare_models(shared: SharedDependencies) -> OnDemandDomain[DomainControllers]:
+    def build() -> DomainControllers:
+        from gitops_ctl.app.wiring.models import build_models  # noqa: PLC0415
+
+        return build_models(shared)
+
+    return OnDemandDomain("models", build, _watch_for(shared, resources.MODEL_DEPLOYMENT, namespace=shared.namespace))
 
 
 def _prepare_fleet(

@@ -16,14 +16,6 @@ rules:
   - modeldeployments
   verbs:
   - get
-  - list
-  - watch
-- apiGroups:
-  - gitops-ctl.dev
-  resources:
-  - modeldeployments/status
-  verbs:
-  - patch
 - apiGroups:
   - kueue.x-k8s.io
   resources:

@@ -10,7 +10,9 @@ from typing import Any
 import pytest
 import yaml
 
+from gitops_ctl.kube.resources import MODEL_DEPLOYMENT
 from gitops_ctl.kube.runtime.events import REPEAT_S
+from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.cluster.controllers import AUTHOR, config_map, people  # noqa: F401
 from tests.support.cluster.managed_proposal import propose_and_withdraw
 from tests.support.cluster.managed_topology import peers_defined, schedule_and_retire
@@ -121,6 +123,7 @@ async def full_cycle(managed: Managed) -> None:
     counts_at_s = time.monotonic() + REPEAT_S
     await propose_and_withdraw(managed)
     await schedule_and_retire(managed)
+    await deploy_a_model_that_is_not_enabled(managed)
     await until(lambda: time.monotonic() >= counts_at_s, what="repeats are told again", timeout_s=2 * REPEAT_S)
     await refuse_until_counted(managed, bad, good)
     assert await first.terminate() == 0
@@ -136,6 +139,19 @@ async def full_cycle(managed: Managed) -> None:
     await until(gone, what="the Sync is finished", timeout_s=60)
     assert await managed.processes[-1].terminate() == 0
     assert await managed.holder() == ""
+
+
+async def deploy_a_model_that_is_not_enabled(managed: Managed) -> None:
+    path = MODEL_DEPLOYMENT.path(managed.tenant.namespace, "chat")
+    obj = build_deployment(build_role("decode"), namespace=managed.tenant.namespace)
+    await managed.admin.apply(path, obj, manager="tests")
+
+    async def list_reasons() -> set[str]:
+        live: Any = await managed.admin.get(path)
+        return {item["reason"] for item in live.get("status", {}).get("conditions", ())}
+
+    assert await until(list_reasons, what="the ModelDeployment has a status") == {"NamespaceNotEnabled"}
+    await managed.admin.delete(path)
 
 
 async def refuse(managed: Managed, bad: str, good: str) -> None:

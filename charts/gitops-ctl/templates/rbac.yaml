@@ -19,8 +19,12 @@ rules:
     # Controllers request a pull request by applying a Proposal.
     verbs: [list, watch, create, patch]
   - apiGroups: [gitops-ctl.dev]
-    resources: [gitsources/status, syncs/status, proposals/status]
+    resources: [gitsources/status, syncs/status, proposals/status, modeldeployments/status]
     verbs: [patch]
+  - apiGroups: [gitops-ctl.dev]
+    resources: [modeldeployments]
+    # Also without model namespaces, to report why one does not run.
+    verbs: [list, watch]
   - apiGroups: [gitops-ctl.dev]
     resources: [inventories]
     # Only names are watched, so that a deleted Inventory is recreated.

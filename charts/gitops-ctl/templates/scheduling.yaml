@@ -153,10 +153,7 @@ metadata:
 rules:
   - apiGroups: [gitops-ctl.dev]
     resources: [modeldeployments]
-    verbs: [get, list, watch]
-  - apiGroups: [gitops-ctl.dev]
-    resources: [modeldeployments/status]
-    verbs: [patch]
+    verbs: [get]
   # An admission check applies to all Workloads of a queue, in any namespace, and each needs an answer.
   - apiGroups: [kueue.x-k8s.io]
     resources: [workloads]

@@ -52,7 +52,7 @@ def summarize_model(obj: JsonObject) -> JsonObject:
         "name": get_str(obj, "metadata", "name"),
         "ready": get_str(ready, "status", default="Unknown"),
         "reason": get_str(ready, "reason"),
-        "message": get_str(ready, "message", default="no status yet; the manager needs --model-namespaces"),
+        "message": get_str(ready, "message", default="no status yet; check that the manager runs"),
         "revision": "",
         "since": get_str(ready, "lastTransitionTime"),
         "roles": list(get_objects(status, "roles")),

@@ -8,32 +8,24 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import BlockedError, Forbidden, GitopsError
 from gitops_ctl.core.ids import NamespacedName
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.errors import AlreadyExists, ServerRefused, WebhookFailed
 from gitops_ctl.kube.resources import CLUSTER_QUEUE, LOCAL_QUEUE, MODEL_DEPLOYMENT
 from gitops_ctl.kube.runtime.events import Emit
-from gitops_ctl.kube.runtime.status import write_status
 from gitops_ctl.scheduling.deployments.admission import AdmissionPlan, plan_admission
 from gitops_ctl.scheduling.deployments.caches import DeploymentCaches
 from gitops_ctl.scheduling.deployments.model import Deployment, Replica, Role
 from gitops_ctl.scheduling.deployments.names import JOINT_CHECK
 from gitops_ctl.scheduling.deployments.plan import ReplicaPlan, plan_replicas
 from gitops_ctl.scheduling.deployments.spec_rules import check_spec
-from gitops_ctl.scheduling.deployments.status import PARKED, Obstacle, build_blocked_status, build_status
+from gitops_ctl.scheduling.deployments.status import NOT_ENABLED, PARKED, Obstacle, build_blocked_status, build_status
 from gitops_ctl.scheduling.deployments.writer import ReplicaWriter
-from gitops_ctl.scheduling.queues.model import FIELD_MANAGER
 
 RETRY_S: Final = 15.0
 """Delay after an obstacle whose end causes no event, such as a missing queue."""
 _REFUSALS: Final = (ServerRefused, Forbidden, WebhookFailed, AlreadyExists)
-_NOT_ENABLED: Final = Obstacle(
-    "NamespaceNotEnabled",
-    "the manager may not create Pods in this namespace; add it to scheduling.options.model-namespaces in the chart",
-    is_stalled=True,
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,7 +65,7 @@ class DeploymentReconciler:
 
     def _check_caches(self, namespace: str) -> Obstacle | None:
         if namespace not in self._caches.pods:
-            return _NOT_ENABLED
+            return NOT_ENABLED
         if not self._caches.workloads.synced.is_set():
             return Obstacle("Unavailable", "Workloads cannot be read; install a Kueue that serves v1beta2")
         if not self._caches.pods[namespace].synced.is_set():
@@ -160,11 +152,7 @@ class DeploymentReconciler:
         await self._report(obj, build_status(obj, plan.replicas.keep, obstacle, now=now), obstacle)
 
     async def _report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None) -> None:
-        self._writer.require_leader()
-        await write_status(self._client, MODEL_DEPLOYMENT, obj, status, manager=FIELD_MANAGER)
-        previous = get_str(get_condition(get_object(obj, "status"), "Ready") or EMPTY, "reason")
-        if obstacle is not None and obstacle.reason != previous:
-            self._emit(obj, "Warning", obstacle.reason, obstacle.message)
+        await self._writer.report(obj, status, obstacle, emit=self._emit)
 
 
 def _is_over_quota(error: GitopsError) -> bool:

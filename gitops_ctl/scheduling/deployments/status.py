@@ -30,6 +30,11 @@ PARKED: Final = Obstacle(
     f"to try again, change the spec or the annotation {ANNOTATION_REQUESTED_AT}",
     is_stalled=True,
 )
+NOT_ENABLED: Final = Obstacle(
+    "NamespaceNotEnabled",
+    "the manager may not create Pods in this namespace; add it to scheduling.options.model-namespaces in the chart",
+    is_stalled=True,
+)
 
 
 @dataclass(frozen=True, slots=True)

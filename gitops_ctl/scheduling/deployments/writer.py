@@ -1,20 +1,24 @@
-"""Write the Pods and Workloads of ModelDeployments."""
+"""Write the Pods, Workloads and statuses of ModelDeployments."""
 
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
+from gitops_ctl.core.conditions import get_condition
 from gitops_ctl.core.errors import NotFound
-from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_str
 from gitops_ctl.core.timestamps import to_rfc3339
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.resources import KUEUE_WORKLOAD, POD
+from gitops_ctl.kube.resources import KUEUE_WORKLOAD, MODEL_DEPLOYMENT, POD
+from gitops_ctl.kube.runtime.events import Emit
+from gitops_ctl.kube.runtime.status import write_status
 from gitops_ctl.scheduling.deployments import names
 from gitops_ctl.scheduling.deployments.admission import CheckAnswer
 from gitops_ctl.scheduling.deployments.model import Deployment, QueuedWorkload, Replica, Role
 from gitops_ctl.scheduling.deployments.plan import Creation
 from gitops_ctl.scheduling.deployments.pods import build_affinity, build_pod
 from gitops_ctl.scheduling.deployments.preference import fetch_terms
+from gitops_ctl.scheduling.deployments.status import Obstacle
 from gitops_ctl.scheduling.queues.model import FIELD_MANAGER
 
 
@@ -79,3 +83,11 @@ class ReplicaWriter:
         self.require_leader()
         with suppress(NotFound):
             await self.client.patch_merge(KUEUE_WORKLOAD.path(namespace, workload.name), patch, manager=FIELD_MANAGER)
+
+    async def report(self, obj: JsonObject, status: JsonObject, obstacle: Obstacle | None, *, emit: Emit) -> None:
+        """Write the status of a ModelDeployment, and an Event if the obstacle is new."""
+        self.require_leader()
+        await write_status(self.client, MODEL_DEPLOYMENT, obj, status, manager=FIELD_MANAGER)
+        previous = get_str(get_condition(get_object(obj, "status"), "Ready") or EMPTY, "reason")
+        if obstacle is not None and obstacle.reason != previous:
+            emit(obj, "Warning", obstacle.reason, obstacle.message)

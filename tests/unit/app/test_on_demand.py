@@ -7,7 +7,9 @@ from functools import partial
 
 import pytest
 
+from gitops_ctl.api.gitops.model_deployment import ModelDeployment
 from gitops_ctl.api.kinds import ALL_KINDS, OPTIONAL_KINDS, get_crd_name
+from gitops_ctl.api.schemas.crd import build_crd
 from gitops_ctl.app.controllers import build_controllers
 from gitops_ctl.app.crds import REQUIRED_CRDS
 from gitops_ctl.app.on_demand import OnDemandDomain, wait_for_group
@@ -19,6 +21,8 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer
+from tests.doubles.peer_crds import install
+from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.sync.harness import TIMING, until
 
 IDLE_MANAGER = """
@@ -43,7 +47,7 @@ async def main():
             network=command.NetworkOptions(namespaces=("campus",), worker_image="worker"),
         )
         manager.measure_domains(manager.Metrics(requests=dict), controllers.domains)
-        assert len(controllers.domains.enabled) == 4
+        assert len(controllers.domains.enabled) == 5
 
 asyncio.run(main())
 for kind in (resources.TALOS_CLUSTER, resources.ROLLOUT, resources.NETWORK_CONTROLLER, resources.CLUSTER_QUEUE):
@@ -190,3 +194,28 @@ async def test_the_first_object_of_a_kind_that_is_installed_later_starts_only_it
             for domain in domains:
                 domain.stop()
             await running
+
+
+async def test_a_model_deployment_gets_a_status_although_no_namespace_is_enabled(tmp_path):
+    async with FakeApiServer() as server, KubeClient(ClusterConfig(server.url), component="tests") as client:
+        await client.create("/api/v1/namespaces", {"metadata": {"name": "team"}})
+        install(server.api, [build_crd(ModelDeployment)])
+        await client.create(resources.MODEL_DEPLOYMENT.path("team"), build_deployment(build_role("decode")))
+        events = EventRecorder(client, instance="tests")
+        domains = build_controllers(
+            client, cache=tmp_path, events=events, require_leader=lambda: None, scheduling=SchedulingOptions()
+        ).domains
+
+        async def read_conditions():
+            status = (await client.get(resources.MODEL_DEPLOYMENT.path("team", "chat"))).get("status", {})
+            return {item["type"]: (item["status"], item["reason"]) for item in status.get("conditions", ())}
+
+        running = asyncio.gather(*(domain.run() for domain in domains.enabled))
+        try:
+            conditions = await until(read_conditions, what="a status")
+        finally:
+            for domain in domains.enabled:
+                domain.stop()
+            await running
+    assert conditions == {"Ready": ("False", "NamespaceNotEnabled"), "Stalled": ("True", "NamespaceNotEnabled")}
+    assert domains.scheduling.loaded is None

@@ -244,6 +244,8 @@ def test_the_rights_of_the_manager_are_these():
         ("gitops-ctl.dev", "proposals/status"): ["patch"],
         ("gitops-ctl.dev", "gitsources/status"): ["patch"],
         ("gitops-ctl.dev", "syncs/status"): ["patch"],
+        ("gitops-ctl.dev", "modeldeployments"): look,
+        ("gitops-ctl.dev", "modeldeployments/status"): ["patch"],
         ("gitops-ctl.dev", "inventories"): ["get", *look, "create", "update", "delete"],
         ("ichor.maesh.dev", "talosclusters"): ["get", *look],
         ("ichor.maesh.dev", "talosmachines"): look,
@@ -287,7 +289,7 @@ def test_every_kind_of_ours_that_is_stored_has_rights():
     stored = {get_custom_kind(model).plural for model in ALL_KINDS}
     # Read only with managed topology or network controllers, which are off by default: an unused right is not given.
     devices = {"ciscodevices", "iosxeconfigs", "iosxesoftwarerollouts", "iosxesoftwareupgrades"}
-    assert stored - told == {*devices, "modeldeployments", "networkcontrollers", "networkcontrollerconfigs"}
+    assert stored - told == {*devices, "networkcontrollers", "networkcontrollerconfigs"}
 
 
 def test_every_binding_gives_its_role_to_the_manager_alone_or_to_the_worker_of_its_namespace(objects):

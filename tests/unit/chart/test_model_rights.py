@@ -24,7 +24,6 @@ def list_writes(objects):
 def test_pods_and_workloads_can_be_changed_only_in_the_listed_namespaces():
     added = list_added({"model-namespaces": ["serving"]})
     assert list_writes(added) == {
-        ("", "modeldeployments/status"): ["patch"],
         ("", "workloads/status"): ["patch"],
         ("", "admissionchecks"): ["create", "patch"],
         ("", "admissionchecks/status"): ["patch"],

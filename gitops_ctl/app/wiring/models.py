@@ -1,0 +1,11 @@
+"""Build the controller that answers ModelDeployments while no namespace is enabled for them."""
+
+from gitops_ctl.app.wiring.shared import SharedDependencies
+from gitops_ctl.scheduling.deployments.not_enabled import NotEnabledController
+from gitops_ctl.scheduling.deployments.writer import ReplicaWriter
+
+
+def build_models(shared: SharedDependencies) -> NotEnabledController:
+    """Build the controller."""
+    writer, emit = ReplicaWriter(shared.client, shared.require_leader), shared.build_emitter("Schedule")
+    return NotEnabledController(writer, emit=emit, namespace=shared.namespace, timing=shared.timing)
