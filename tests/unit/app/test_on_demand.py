@@ -21,6 +21,7 @@ from gitops_ctl.kube.runtime.events import EventRecorder
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.scheduling.options import SchedulingOptions
 from tests.doubles.apiserver import FakeApiServer
+from tests.doubles.apiserver.api import ApiServer
 from tests.doubles.peer_crds import install
 from tests.support.api.model_deployments import build_deployment, build_role
 from tests.support.sync.harness import TIMING, until
@@ -197,7 +198,10 @@ async def test_the_first_object_of_a_kind_that_is_installed_later_starts_only_it
 
 
 async def test_a_model_deployment_gets_a_status_although_no_namespace_is_enabled(tmp_path):
-    async with FakeApiServer() as server, KubeClient(ClusterConfig(server.url), component="tests") as client:
+    async with (
+        FakeApiServer(ApiServer(lag=0)) as server,
+        KubeClient(ClusterConfig(server.url), component="tests") as client,
+    ):
         await client.create("/api/v1/namespaces", {"metadata": {"name": "team"}})
         install(server.api, [build_crd(ModelDeployment)])
         await client.create(resources.MODEL_DEPLOYMENT.path("team"), build_deployment(build_role("decode")))
