@@ -124,6 +124,7 @@ nav:
       - reference/compatibility.md
       - Manifests: reference/documents.md
       - reference/rendering.md
+      - reference/hooks.md
       - Trust documents: reference/trust.md
       - reference/annotations.md
       - reference/prune.md

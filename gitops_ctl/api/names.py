@@ -70,6 +70,12 @@ ANNOTATION_INTRODUCED_COMMIT: Final = f"{GROUP}/introduced-commit"
 ANNOTATION_DECRYPTED: Final = f"{GROUP}/decrypted"
 """Marks a Secret that was decrypted. Its value salts the digest in the Inventory."""
 
+ANNOTATION_HOOK: Final = f"{GROUP}/hook"
+"""Set by a render on a hook that its Sync runs: `Run`, or `Random` if the chart renders it differently each time."""
+
+ANNOTATION_HOOK_STEP: Final = f"{GROUP}/hook-step"
+"""On the live object of a hook: identifies the step that applied it."""
+
 ANNOTATION_APPLY: Final = f"{GROUP}/apply"
 ANNOTATION_DEPENDS_ON: Final = f"{GROUP}/depends-on"
 ANNOTATION_PRUNE: Final = f"{GROUP}/prune"

@@ -126,6 +126,7 @@ class ErrorCode(enum.Enum):
     HISTORIC_ROLLOUT = ErrorSpec(2119, "historic-rollout", "HistoricRollout", "remove the blocks that the message names, and request the rollout again")
     KUEUE_VERSION_UNSUPPORTED = ErrorSpec(2120, "kueue-version-unsupported", "KueueVersionUnsupported", "install Kueue 0.17 or newer, which serves v1beta2")
     LEDGER_INVALID = ErrorSpec(2121, "ledger-invalid", "LedgerInvalid", "restore ledger.json as the manager wrote it; nothing is admitted until then")
+    HOOK_FAILED = ErrorSpec(2122, "hook-failed", "HookFailed", "read the logs of the hook, then commit a fix or run `gitops-ctl reconcile` on the Sync")
     REFERENCE_LEADS = ErrorSpec(2130, "reference-leads", "ReferenceManagerActive", "stop the other manager; this one continues automatically when its Lease expires")
     OBJECT_OCCUPIED = ErrorSpec(2131, "object-occupied", "ObjectOccupied", "rename or remove the object that the message names; it is never adopted")
     ADMISSION_UNPROVEN = ErrorSpec(2132, "admission-unproven", "AdmissionUnproven", "install the policies and roles of this release, with managedTopology and admission enabled; it is retried " "automatically")

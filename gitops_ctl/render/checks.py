@@ -83,7 +83,7 @@ def _check_output(output: SyncOutput, checker: PerSyncChecker, catalog: SchemaCa
     if output.rendered is None:
         return
     documents, namespace = output.rendered.documents, output.declared.sync.spec.target_namespace or ""
-    yield from documents.problems
+    yield from (*documents.problems, *documents.warnings)
     valid = [document for document in documents.documents if document.id not in documents.held]
     yield from validate_set(valid, namespace=namespace)
     for document in valid:

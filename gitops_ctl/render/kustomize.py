@@ -15,9 +15,9 @@ from gitops_ctl.documents.files.renderers import find_path_candidates
 from gitops_ctl.documents.files.selection import TreeFile, is_document_name
 from gitops_ctl.documents.loader import split_texts
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
-from gitops_ctl.documents.rules.foreign_tools import is_unnamed_hook
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.helm import ChartCollector, HelmRun, build_flags
+from gitops_ctl.render.hooks import name_hooks
 from gitops_ctl.render.pins import PinResolver, is_remote
 from gitops_ctl.render.workspace import Mount, Workspace, join_path
 
@@ -145,17 +145,14 @@ class KustomizationCollector:
                 _add_plugin_files(mount, directory, mount.tree.read(found))
                 return entry
             mount.resources.add(found.path)
-            if self._pins.settings.hooks == "Skip":
-                self._drop_unnamed_hooks(mount, found)
+            self._name_hooks(mount, found)
         return entry
 
-    def _drop_unnamed_hooks(self, mount: Mount, file: TreeFile) -> None:
-        """Kustomize rejects an object without a name, even though this one would be left out of its output."""
-        if b"generateName" in (data := mount.tree.read(file)):
-            limits, texts = ParseLimits(size=2**22), list(split_texts(data))
-            kept = [text for text in texts if not is_unnamed_hook(parse_yaml(text, limits=limits, relaxed=True).value)]
-            if kept != texts:
-                self._workspace.generated[mount.locate(file.path)] = b"".join(kept)
+    def _name_hooks(self, mount: Mount, file: TreeFile) -> None:
+        if (settings := self._pins.settings).hooks != "Hold":
+            data = mount.tree.read(file)
+            if (named := name_hooks(data, settings=settings, place=file.path)) != data:
+                self._workspace.generated[mount.locate(file.path)] = named
 
     def _add_remote(self, directory: str, url: str, source: str, context: tuple[str, bool]) -> str:
         workspace, remote = self._workspace, self._pins.get_remote(url, source=source)

@@ -12,20 +12,15 @@ from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document, Loaded
+from gitops_ctl.documents.rules.hooks import IDLE_EVENTS, RUN_EVENTS, UNSUPPORTED_EVENTS, list_hook_events
+from gitops_ctl.render.hooks import build_hook_annotations, find_copies
 from gitops_ctl.trust.changes.kind_verbs import CLUSTER_QUEUE, CONFIG_MAP
 from gitops_ctl.trust.changes.verbs import find_verbs, list_registered_kinds
 
 _ORDINARY_KINDS: Final = frozenset({CONFIG_MAP, CLUSTER_QUEUE})
 """Kinds that have special verbs only if an object carries a marker."""
-_HOOKS: Final = ("helm.sh/hook", "argocd.argoproj.io/hook")
-_NEVER_DUE: Final = frozenset(
-    {"test", "test-success", "test-failure", "pre-delete", "post-delete", "pre-rollback", "post-rollback"}
-    | {"Skip", "SyncFail", "PreDelete", "PostDelete"}
-)
-"""Hooks that their tool does not run when it installs or upgrades either."""
-_HOOK_HINT: Final = (
-    f"set spec.render.hooks: Skip to leave hooks out, or patch {ANNOTATION_APPLY}: Override onto it to apply it"
-)
+_HOOK_HINT: Final = "set spec.render.hooks: Run to run hooks, or Skip to leave them out"
+_EVENT_HINT: Final = f"correct the annotation, or patch {ANNOTATION_APPLY}: Override onto it to apply it"
 _RANDOM_HINT: Final = "give the chart a fixed value or an existing Secret, or set spec.render.randomValues: CreateOnce"
 
 
@@ -47,14 +42,15 @@ def build_document_set(
         problem.object for problem in output.problems if problem.object and _is_excluded(problem.object, settings)
     }
     problems = [problem for problem in output.problems if problem.is_error and problem.object not in hidden]
-    for rendered in output.documents:
-        if _is_excluded(rendered.id, settings) or _is_left_out(rendered, settings):
-            hidden.add(rendered.id)
-            continue
-        document = _add_metadata(rendered, settings, is_unstable=rendered.id in unstable)
+    kept = [
+        item for item in output.documents if not _is_excluded(item.id, settings) and not _is_left_out(item, settings)
+    ]
+    copies = find_copies(kept) if settings.hooks == "Run" else []
+    for rendered in (item for item in kept if item not in copies):
+        document = _add_metadata(rendered, settings, is_unstable=rendered.id in unstable, copies=copies)
         original = None if document.encrypted else unchanged.get((document.id, document.digest))
         first = documents.setdefault(document.id, original or document)
-        found = _check_object(document, is_plain=original is not None, is_unstable=document.id in unstable)
+        found = _check_object(document, settings, is_plain=original is not None, is_unstable=document.id in unstable)
         if first.digest != document.digest:
             found = iter(
                 [(ErrorCode.DUPLICATE_IDENTITY, f"{document.id} is rendered twice with different content", "")]
@@ -68,11 +64,14 @@ def build_document_set(
         path=path,
         documents=tuple(documents.values()),
         problems=sort_diagnostics(problems),
-        hidden_ids=frozenset(hidden - documents.keys()),
+        warnings=sort_diagnostics(_warn_of_unsupported_hooks(output.documents, settings)),
+        hidden_ids=frozenset(hidden.union(item.id for item in output.documents) - documents.keys()),
     )
 
 
-def _check_object(document: Document, *, is_plain: bool, is_unstable: bool) -> Iterator[tuple[ErrorCode, str, str]]:
+def _check_object(
+    document: Document, settings: Render, *, is_plain: bool, is_unstable: bool
+) -> Iterator[tuple[ErrorCode, str, str]]:
     kind = document.id.group_kind
     if kind in list_registered_kinds() - _ORDINARY_KINDS:
         message = f"a {kind.kind} can carry authorizing fields, so it never comes from a render"
@@ -82,22 +81,27 @@ def _check_object(document: Document, *, is_plain: bool, is_unstable: bool) -> I
         yield ErrorCode.RENDER_NOT_AUTHORIZED, message, "declare it in a plain document that no render changes"
     if get_str(document.tree, "metadata", "annotations", ANNOTATION_APPLY) in ("IfNotPresent", "Ignore"):
         return
-    if is_unstable:
+    runs_hooks = settings.hooks == "Run"
+    if is_unstable and not (runs_hooks and settings.random_values == "CreateOnce"):
         yield ErrorCode.RENDER_UNSTABLE, "the chart renders the object differently each time", _RANDOM_HINT
-    if hooks := _list_hooks(document):
-        yield ErrorCode.NOT_RESOLVED, f"the object is a hook ({', '.join(sorted(hooks))}), which is not run", _HOOK_HINT
-
-
-def _list_hooks(document: Document) -> set[str]:
-    """An apply mode turns a hook into an ordinary object, as it does in a plain document."""
-    annotations = get_object(document.tree, "metadata", "annotations")
-    phases = {phase.strip() for name in _HOOKS for phase in get_str(annotations, name).split(",")}
-    return set() if ANNOTATION_APPLY in annotations else phases - {"", "false", "crd-install"}
+    if (events := list_hook_events(document.tree)) and not (runs_hooks and events & RUN_EVENTS):
+        message = f"the object is a hook ({', '.join(sorted(events))}), which is not run"
+        yield ErrorCode.NOT_RESOLVED, message, _HOOK_HINT if events & RUN_EVENTS else _EVENT_HINT
 
 
 def _is_left_out(document: Document, settings: Render) -> bool:
-    hooks = _list_hooks(document)
-    return bool(hooks) and (settings.hooks == "Skip" or hooks <= _NEVER_DUE)
+    events = list_hook_events(document.tree)
+    return bool(events) and (settings.hooks == "Skip" or events <= IDLE_EVENTS | UNSUPPORTED_EVENTS)
+
+
+def _warn_of_unsupported_hooks(documents: Sequence[Document], settings: Render) -> Iterator[Diagnostic]:
+    for item in documents if settings.hooks == "Run" else ():
+        if (events := list_hook_events(item.tree) & UNSUPPORTED_EVENTS) and not _is_excluded(item.id, settings):
+            message = f"the hook is not run at {', '.join(sorted(events))}, which a Sync does not support"
+            hint = "do its work by hand when it is needed; spec.render.exclude leaves the hook out altogether"
+            yield Diagnostic(
+                ErrorCode.NOT_RESOLVED, message, item.file, item.line, hint=hint, severity="warning", object=item.id
+            )
 
 
 def _is_excluded(name: ObjectId, settings: Render) -> bool:
@@ -109,11 +113,13 @@ def _matches(selector: ExcludedObjects, name: ObjectId) -> bool:
     return selector.group == name.group and all(wanted in (None, actual) for wanted, actual in pairs)
 
 
-def _add_metadata(document: Document, settings: Render, *, is_unstable: bool) -> Document:
-    is_created_once = is_unstable and settings.random_values == "CreateOnce" and not _list_hooks(document)
+def _add_metadata(document: Document, settings: Render, *, is_unstable: bool, copies: Sequence[Document]) -> Document:
+    is_created_once = is_unstable and settings.random_values == "CreateOnce" and not list_hook_events(document.tree)
     metadata = get_object(document.tree, "metadata")
     has_mode = get_str(metadata, "annotations", ANNOTATION_APPLY) == "Ignore"
     mode = {ANNOTATION_APPLY: "IfNotPresent"} if is_created_once and not has_mode else {}
+    if settings.hooks == "Run":
+        mode |= build_hook_annotations(document, copies=copies, is_random=is_unstable)
     added: Mapping[str, Mapping[str, str]] = {
         "labels": settings.labels,
         "annotations": {**settings.annotations, **mode},

@@ -26,6 +26,7 @@ from gitops_ctl.render import kustomize
 from gitops_ctl.render.encrypted import mark_encrypted
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.helm import ChartCollector, HelmRun, may_be_random, require_version
+from gitops_ctl.render.hooks import name_hooks
 from gitops_ctl.render.objects import build_document_set
 from gitops_ctl.render.pins import PinResolver
 from gitops_ctl.render.programs import HELM, KUSTOMIZE, Programs
@@ -215,8 +216,8 @@ class Renderer:
             job.workspace.write(root)
             for place, chart in job.archives.items():
                 require_version(root / place, chart)
-            first = self._run_programs(job, root)
-            second = self._run_programs(job, root) if job.runs and may_be_random(root) else first
+            first = self._run_programs(job, root, settings)
+            second = self._run_programs(job, root, settings) if job.runs and may_be_random(root) else first
         output = self._parse_output(first, job, settings, path=path)
         unstable: set[ObjectId] = set()
         if second != first:
@@ -230,13 +231,13 @@ class Renderer:
         output = mark_encrypted(output, list(_list_encrypted_files(mount)) if decrypts else None)
         return build_document_set(output, settings=settings, path=path, plain=plain, unstable=unstable)
 
-    def _run_programs(self, job: _Job, root: Path) -> bytes:
+    def _run_programs(self, job: _Job, root: Path, settings: Render) -> bytes:
         for run in job.runs:
             output = self._programs.run(HELM, run.arguments, root=root)
             if not run.output:
                 return output
             (root / run.output).unlink(missing_ok=True)
-            write_file(root / run.output, output)
+            write_file(root / run.output, name_hooks(output, settings=settings, place=run.output))
         return self._programs.run(KUSTOMIZE, kustomize.build_arguments(job.directory), root=root)
 
     def _parse_output(self, data: bytes, job: _Job, settings: Render, *, path: str) -> Loaded:
@@ -244,6 +245,7 @@ class Renderer:
         if settings.substitute is not None:
             is_strict = settings.substitute.undefined == "Fail"
             data = Substituter(job.variables, is_strict, limit - len(data)).substitute_documents(data)
+        data = name_hooks(data, settings=settings, place="")
         loaded = load(data, file=get_rendered_file(path), limits=LoadLimits(file_bytes=limit), allow_encrypted=True)
         if loaded.is_data:
             raise build_render_error("the output is Network as Code data, not Kubernetes objects")

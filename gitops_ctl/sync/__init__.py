@@ -5,6 +5,7 @@
 - `desired` turns the documents of the revision into desired objects.
 - `inventory` records which objects the Sync may have created, and `live` observes the cluster.
 - `plan` decides which objects to apply, and `apply` sends them with server-side apply.
+- `hooks` runs the hooks of Helm and Argo CD before, among and after the applies.
 - `prune` deletes the objects that were removed from Git.
 - `health` and `drift` evaluate the result, and `status` and `events` report it.
 

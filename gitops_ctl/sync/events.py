@@ -13,7 +13,8 @@ def emit_events(
 ) -> None:
     """Emit at most one Event each for forced fields, recreated objects and pruning, naming the commits."""
     commit = f"{revision.commit} (signed by {revision.signer})" if revision.signer else revision.commit
-    taken = sorted((item.id, item.took_from) for item in context.applied if item.took_from)
+    hooks = context.state.hooks
+    taken = sorted((item.id, item.took_from) for item in context.applied if item.took_from and item.id not in hooks)
     if taken:
         text = format_list([f"{item} from {', '.join(managers)}" for item, managers in taken])
         emit(obj, "Warning", "Drifted", f"took back fields of {text}, as declared at {commit}")

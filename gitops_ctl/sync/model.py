@@ -15,6 +15,7 @@ from gitops_ctl.api.names import ANNOTATION_OWNER_ID, ANNOTATION_PRUNE, LABEL_OW
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
+from gitops_ctl.documents.rules.hooks import HookSettings
 from gitops_ctl.documents.sops.secret import EncryptedValue
 from gitops_ctl.trust.provenance import FieldOrigin
 
@@ -161,6 +162,19 @@ class DesiredManifest:
 
 
 @dataclass(frozen=True, slots=True)
+class Hook:
+    """An object that is applied only at a step of a hook run. `ttl_s` is its `spec.ttlSecondsAfterFinished`."""
+
+    desired: DesiredManifest
+    settings: HookSettings
+    ttl_s: JsonValue = None
+
+    @property
+    def id(self) -> ObjectId:
+        return self.desired.id
+
+
+@dataclass(frozen=True, slots=True)
 class HeldObject:
     """An object that is not applied, and the reason. `file` is empty if the cause is not a document."""
 
@@ -210,6 +224,8 @@ class DesiredState:
         guard: set if the objects come from a render. See `hold_unauthorized`.
         is_unrendered: the render failed, so the real objects may have any name.
         waves: the sync wave of each object and each held document; empty without `spec.syncWaves`.
+        hooks: the hooks, once `split_hooks` has taken them out of `objects`.
+        content: with hooks, a digest that changes whenever they have to run again.
     """
 
     objects: Mapping[ObjectId, DesiredManifest]
@@ -225,11 +241,13 @@ class DesiredState:
     guard: RenderGuard | None = field(default=None, compare=False)
     is_unrendered: bool = False
     waves: Mapping[ObjectId, int] = field(default_factory=dict)
+    hooks: Mapping[ObjectId, Hook] = field(default_factory=dict)
+    content: str = ""
 
     @cached_property
     def declared_ids(self) -> frozenset[ObjectId]:
         """Every object ID that the Sync declares, including held and hidden ones."""
-        return frozenset(self.objects) | {item.id for item in self.held} | self.hidden
+        return frozenset(self.objects).union(self.hooks) | {item.id for item in self.held} | self.hidden
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,26 +1,18 @@
-"""The steps of one Sync reconcile: load, plan, apply, prune, then evaluate health and drift.
+"""The steps of one Sync reconcile: load, plan, apply and run hooks, prune, then evaluate health and drift.
 
 `run_pipeline` runs them and returns a `SyncOutcome`. `observe.is_up_to_date` is the fast path that skips them.
 """
 
-import math
-from collections.abc import Awaitable, Callable, Mapping
-from dataclasses import dataclass, field, replace
-from datetime import datetime
+from collections.abc import Mapping
+from dataclasses import replace
 
-from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.duration import to_seconds
-from gitops_ctl.core.ids import GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject
-from gitops_ctl.documents.rules.windows import WindowState, evaluate_windows
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.kube.discovery import Discovery
-from gitops_ctl.sync.apply.decryption import SecretDecryptor
-from gitops_ctl.sync.apply.ssa import ApplyTarget
 from gitops_ctl.sync.apply.stages import REPAIRS, ApplyContext, apply_stages, collect_kinds
+from gitops_ctl.sync.context import ReconcileContext, ReconcileRequest, get_service_account_user, get_window_state
 from gitops_ctl.sync.dependencies import SyncDependencies
-from gitops_ctl.sync.desired.index import get_input_key
 from gitops_ctl.sync.desired.last_applied import LastApplied
 from gitops_ctl.sync.desired.rendered import hold_unauthorized
 from gitops_ctl.sync.desired.self_managed import collect_dependencies, find_outdated_field, get_sync_id
@@ -28,160 +20,32 @@ from gitops_ctl.sync.drift.backoff import expire_backoffs, get_repair_delay
 from gitops_ctl.sync.drift.report import describe_drift, identify_fighting_managers
 from gitops_ctl.sync.events import emit_events
 from gitops_ctl.sync.health.wait import HealthResult, evaluate_health
+from gitops_ctl.sync.hooks.plan import split_hooks
+from gitops_ctl.sync.hooks.runner import HookInputs, HookRunner
 from gitops_ctl.sync.inventory.rebuild import load_inventory, restore_deleted_shards
-from gitops_ctl.sync.live.cluster import WRITE_OVERLAY_S, LiveCluster
+from gitops_ctl.sync.live.cluster import WRITE_OVERLAY_S
 from gitops_ctl.sync.model import (
     ApplyAction,
     ApplyMode,
     DesiredManifest,
     DesiredState,
     HeldObject,
-    InventoryEntry,
-    LiveObservation,
-    OwnerId,
     Unobserved,
 )
-from gitops_ctl.sync.observe import observe_object, observe_prune_candidate
 from gitops_ctl.sync.plan import Drift, SyncPlan, SyncPlanInputs, plan_sync
-from gitops_ctl.sync.prune.delete import Remover
 from gitops_ctl.sync.prune.plan import refresh_entries
 from gitops_ctl.sync.prune.run import PruneResult
 from gitops_ctl.sync.prune.step import PruneContext, prune
 from gitops_ctl.sync.state import AttemptKey, SyncState
 from gitops_ctl.sync.status import DriftReport, SyncOutcome
-from gitops_ctl.trust.provenance import AcceptedRevision
+
+__all__ = ["ReconcileRequest", "get_service_account_user", "get_window_state", "run_pipeline"]
 
 PROGRESS_THRESHOLD = 100
 """A reconcile with more applies than this reports Progressing before it starts them."""
 
 WAVE_POLL_S = 5.0
 """Poll interval while a sync wave waits, because not every kind is watched."""
-
-ProgressCallback = Callable[[Sync, JsonObject, SyncOutcome], Awaitable[None]]
-
-
-@dataclass(frozen=True, slots=True)
-class ReconcileRequest:
-    """The inputs of one reconcile."""
-
-    sync: Sync
-    obj: JsonObject
-    revision: AcceptedRevision
-    sync_state: SyncState
-    forced: bool
-    report_progress: ProgressCallback
-
-    @property
-    def input_key(self) -> tuple[object, ...]:
-        return get_input_key(self.sync, self.revision)
-
-
-def get_window_state(sync: Sync, *, now: datetime) -> WindowState:
-    """Return whether `spec.windows` lets a Sync write."""
-    return evaluate_windows([window.to_dict() for window in sync.spec.windows], now=now)
-
-
-def get_service_account_user(sync: Sync) -> str:
-    """Return the user name of the ServiceAccount that a Sync impersonates."""
-    return f"system:serviceaccount:{sync.metadata.namespace}:{sync.spec.service_account_name}"
-
-
-@dataclass(slots=True)
-class _ReconcileContext:
-    """The state that the steps of one `run_pipeline` call share."""
-
-    deps: SyncDependencies
-    request: ReconcileRequest
-    cluster: LiveCluster
-    discovery: Discovery
-    state: DesiredState
-    last_applied: LastApplied
-    others: dict[ObjectId, set[OwnerId]] = field(default_factory=dict)
-    explain_wait: Callable[[], str] = str
-    fights: dict[ObjectId, str] = field(default_factory=dict)
-    postponed: list[Drift] = field(default_factory=list)
-    window: WindowState = field(default_factory=WindowState)
-    outside_window: int = 0
-    requeue_after_s: float = 0.0
-
-    @property
-    def sync_state(self) -> SyncState:
-        return self.request.sync_state
-
-    @property
-    def now_s(self) -> float:
-        return self.deps.clock.boot_s()
-
-    @property
-    def interval_s(self) -> float:
-        return to_seconds(self.request.sync.spec.interval)
-
-    @property
-    def corrects_drift(self) -> bool:
-        return self.request.sync.spec.drift == "Correct" and not self.window.closed
-
-    @property
-    def window_left_s(self) -> float:
-        """The time until the window may open or close."""
-        changes_at = self.window.changes_at
-        return (changes_at - self.deps.clock.wall()).total_seconds() if changes_at is not None else math.inf
-
-    def requeue_within(self, seconds: float | None) -> None:
-        if seconds is not None:
-            self.requeue_after_s = min(self.requeue_after_s, max(0.0, seconds))
-
-    def observe(self, item: ObjectId, kind: GroupVersionKind) -> LiveObservation:
-        return observe_object(self.cluster, self.sync_state, item, kind)
-
-    def observe_candidate(self, entry: InventoryEntry) -> LiveObservation:
-        return observe_prune_candidate(self.cluster, self.sync_state, entry, discovery=self.discovery)
-
-    def is_claimed_by(self, owner: OwnerId, item: ObjectId) -> bool:
-        return owner.cluster != self.deps.cluster_uid or owner in self.others.get(item, set())
-
-    @property
-    def remover(self) -> Remover:
-        return Remover(self.cluster, get_service_account_user(self.request.sync), self.deps.require_leader)
-
-    async def get_last_applied(self, item: ObjectId) -> DesiredManifest | None:
-        """Return the last applied version of an object, from this process or else from an earlier commit."""
-        entry = self.sync_state.entries.get(item)
-        known = self.sync_state.last_applied.get(item)
-        return known or (await self.last_applied.find(item, digest=entry.declared) if entry is not None else None)
-
-    def create_apply_context(self) -> ApplyContext:
-        request, sync_state = self.request, self.sync_state
-        revision = request.revision
-
-        def should_continue() -> bool:
-            newest = self.deps.index.get_revision(request.sync)
-            is_newest = newest is not None and newest.commit == revision.commit
-            return is_newest and not self.deps.is_stopping() and self.window_left_s > 0
-
-        target = ApplyTarget(
-            client=self.cluster.client,
-            mapper=self.cluster.mapper,
-            clock=self.deps.clock,
-            account=get_service_account_user(request.sync),
-            get_last_applied=self.get_last_applied,
-            is_claimed_by=self.is_claimed_by,
-            should_continue=should_continue,
-            to_view=lambda desired, obj: self.cluster.build_view(desired.id, desired.gvk, obj),
-            decryptor=SecretDecryptor(self.deps.client, request.sync, get_service_account_user(request.sync)),
-        )
-        return ApplyContext(
-            sync_state=sync_state,
-            state=self.state,
-            cluster=self.cluster,
-            target=target,
-            interval_s=self.interval_s,
-            observe=self.observe,
-            should_continue=should_continue,
-            require_leader=self.deps.require_leader,
-            health_sandbox=self.deps.health_sandbox,
-            dry_run=request.sync.spec.dry_run,
-            entries=dict(sync_state.entries),
-        )
 
 
 async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tuple[SyncOutcome, float]:
@@ -200,9 +64,9 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
         planned = _postpone_outside_window(context, await _plan(context))
         applying = context.create_apply_context()
         applying.held.update({item.id: item for item in planned.held})
-        await _apply(context, applying, planned)
+        health = await _apply(context, applying, planned)
         prune_result = await _prune(context, applying)
-        health = await evaluate_health(applying, request.sync, input_key=request.input_key)
+        health = health or await evaluate_health(applying, request.sync, input_key=request.input_key)
         drift = await _collect_drift(context, planned, applying)
     except BaseException:
         request.sync_state.dirty |= dirty
@@ -213,7 +77,7 @@ async def run_pipeline(deps: SyncDependencies, request: ReconcileRequest) -> tup
     return outcome, context.requeue_after_s
 
 
-async def _apply_own_document(context: _ReconcileContext, field_name: str) -> SyncOutcome:
+async def _apply_own_document(context: ReconcileContext, field_name: str) -> SyncOutcome:
     """Apply only the Sync's own document and its dependencies, if it declares them. The update triggers a reconcile."""
     item, commit, applying = (
         get_sync_id(context.request.sync),
@@ -236,7 +100,7 @@ async def _apply_own_document(context: _ReconcileContext, field_name: str) -> Sy
     return SyncOutcome(commit, progress=text, requested=requested)
 
 
-async def _load(deps: SyncDependencies, request: ReconcileRequest) -> _ReconcileContext:
+async def _load(deps: SyncDependencies, request: ReconcileRequest) -> ReconcileContext:
     """Load the desired state, the inventory and the live state."""
     sync_state, sync = request.sync_state, request.sync
     cluster = await deps.clusters.get(sync)
@@ -248,8 +112,8 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> _Reconcile
     if state.unserved and (newer := await cluster.mapper.get_discovery()) is not discovery:
         # Discovery may just have revealed the scope of a kind, which determines the IDs of its objects.
         state = await deps.index.get_state(sync, revision=request.revision, discovery=newer)
-    state = sync_state.desired = hold_unauthorized(state, sync_state.entries, prunes=sync.spec.prune.enabled)
-    context = _ReconcileContext(
+    state = _split_hooks(sync_state, hold_unauthorized(state, sync_state.entries, prunes=sync.spec.prune.enabled))
+    context = ReconcileContext(
         deps,
         request,
         cluster,
@@ -260,7 +124,7 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> _Reconcile
     context.requeue_after_s = context.interval_s
     await _read_by_name(context)
     sync_state.depends_on_others = _has_prune_candidates(context) or (
-        await deps.index.has_neighbours(sync) and _has_foreign_objects(context)
+        await deps.index.has_neighbours(sync) and (bool(state.hooks) or _has_foreign_objects(context))
     )
     if sync_state.depends_on_others:
         context.explain_wait = await deps.shards.read_neighbours(
@@ -268,6 +132,13 @@ async def _load(deps: SyncDependencies, request: ReconcileRequest) -> _Reconcile
         )
         context.others = await deps.index.collect_other_claims(sync, discovery=context.discovery)
     return context
+
+
+def _split_hooks(sync_state: SyncState, state: DesiredState) -> DesiredState:
+    """Split each state once, because that reads every object."""
+    if sync_state.desired is None or sync_state.unsplit is not state:
+        sync_state.unsplit, sync_state.desired = state, split_hooks(state)
+    return sync_state.desired
 
 
 def _build_last_applied(deps: SyncDependencies, request: ReconcileRequest, discovery: Discovery) -> LastApplied:
@@ -280,7 +151,7 @@ def _build_last_applied(deps: SyncDependencies, request: ReconcileRequest, disco
     return LastApplied(load, commits=(status.last_attempted_revision or "", status.last_applied_revision or ""))
 
 
-async def _read_by_name(context: _ReconcileContext) -> None:
+async def _read_by_name(context: ReconcileContext) -> None:
     """Read Secrets, unwatched kinds and the Inventory directly, once per interval or on a manual request."""
     sync_state = context.sync_state
     if sync_state.last_read_s is None:
@@ -295,13 +166,13 @@ async def _read_by_name(context: _ReconcileContext) -> None:
         sync_state.unwatched.update(await context.remover.read(unwatched))
 
 
-def _has_prune_candidates(context: _ReconcileContext) -> bool:
+def _has_prune_candidates(context: ReconcileContext) -> bool:
     """Return True if the inventory has an object that this Sync does not declare."""
     entries = context.sync_state.entries
     return len(entries) > len(context.state.objects) or not context.state.declared_ids.issuperset(entries)
 
 
-def _has_foreign_objects(context: _ReconcileContext) -> bool:
+def _has_foreign_objects(context: ReconcileContext) -> bool:
     """Return True if a declared object belongs, or may belong, to another Sync."""
     entries = context.sync_state.entries
     for item, desired in context.state.objects.items():
@@ -314,7 +185,7 @@ def _has_foreign_objects(context: _ReconcileContext) -> bool:
     return False
 
 
-async def _plan(context: _ReconcileContext) -> SyncPlan:
+async def _plan(context: ReconcileContext) -> SyncPlan:
     """Plan, then drop the applies that are backing off after a rejection or after too many repairs."""
     inputs = SyncPlanInputs(
         context.state,
@@ -345,7 +216,7 @@ async def _plan(context: _ReconcileContext) -> SyncPlan:
     return SyncPlan(tuple(applies), planned.drift, tuple(held))
 
 
-def _postpone_outside_window(context: _ReconcileContext, planned: SyncPlan) -> SyncPlan:
+def _postpone_outside_window(context: ReconcileContext, planned: SyncPlan) -> SyncPlan:
     """Drop the applies while the window is closed. The Sync's own document is exempt, so a commit can open it."""
     if not context.window.closed:
         return planned
@@ -357,7 +228,7 @@ def _postpone_outside_window(context: _ReconcileContext, planned: SyncPlan) -> S
     return replace(planned, applies=own)
 
 
-def _is_postponed(context: _ReconcileContext, action: ApplyAction) -> bool:
+def _is_postponed(context: ReconcileContext, action: ApplyAction) -> bool:
     wait_s = (
         get_repair_delay(context.sync_state.backoffs.get(action.id), now_s=context.now_s)
         if action.reason in REPAIRS
@@ -369,14 +240,17 @@ def _is_postponed(context: _ReconcileContext, action: ApplyAction) -> bool:
     return wait_s > 0
 
 
-async def _apply(context: _ReconcileContext, applying: ApplyContext, planned: SyncPlan) -> None:
+async def _apply(context: ReconcileContext, applying: ApplyContext, planned: SyncPlan) -> HealthResult | None:
+    """Apply and run the hooks. Return the health of the Sync if the hooks have settled it."""
     request = context.request
     if len(planned.applies) > PROGRESS_THRESHOLD:
         text = f"applying {request.revision.commit}"
         await request.report_progress(
             request.sync, request.obj, SyncOutcome(revision=request.revision.commit, progress=text)
         )
-    await apply_stages(applying, planned.applies)
+    runner = HookRunner(applying, _build_hook_inputs(context))
+    context.hooks = await runner.apply(planned.applies)
+    context.requeue_within(runner.requeue_after_s)
     await _save_refreshed_entries(applying)
     for item in applying.held.values():
         retry = context.sync_state.retries.get(item.id)
@@ -384,6 +258,21 @@ async def _apply(context: _ReconcileContext, applying: ApplyContext, planned: Sy
             context.requeue_within(retry.due_s - context.now_s)
         elif item.code in (ErrorCode.DEPENDENCY_NOT_READY, ErrorCode.OWNED_ELSEWHERE):
             context.requeue_within(30.0)
+    # The time for an object to become healthy must not run out while it waits for a hook.
+    return runner.health or (HealthResult() if context.hooks.unapplied else None)
+
+
+def _build_hook_inputs(context: ReconcileContext) -> HookInputs:
+    request = context.request
+    return HookInputs(
+        sync=request.sync,
+        commit=request.revision.commit,
+        input_key=request.input_key,
+        requested=get_reconcile_request(request.obj),
+        closed_window=context.window.closed,
+        remover=context.remover,
+        emit=lambda reason, note: context.deps.emit(request.obj, "Normal", reason, note),
+    )
 
 
 async def _save_refreshed_entries(applying: ApplyContext) -> None:
@@ -393,7 +282,7 @@ async def _save_refreshed_entries(applying: ApplyContext) -> None:
         await applying.save_inventory()
 
 
-async def _prune(job: _ReconcileContext, applying: ApplyContext) -> PruneResult:
+async def _prune(job: ReconcileContext, applying: ApplyContext) -> PruneResult:
     context = PruneContext(
         job.request.sync,
         job.deps.index,
@@ -403,12 +292,13 @@ async def _prune(job: _ReconcileContext, applying: ApplyContext) -> PruneResult:
         job.others,
         job.window.closed,
         job.explain_wait,
+        awaits_hooks=bool(job.hooks.waiting),
     )
     applying.interrupted = applying.interrupted or job.window_left_s <= 0
     return await prune(job.deps, context, applying)
 
 
-async def _collect_drift(context: _ReconcileContext, planned: SyncPlan, applying: ApplyContext) -> list[DriftReport]:
+async def _collect_drift(context: ReconcileContext, planned: SyncPlan, applying: ApplyContext) -> list[DriftReport]:
     """Describe the drift that remains: report-only, postponed in a fight, or held."""
     if not context.corrects_drift:
         pending = list(planned.drift)
@@ -423,7 +313,7 @@ async def _collect_drift(context: _ReconcileContext, planned: SyncPlan, applying
 
 
 def _build_outcome(
-    context: _ReconcileContext,
+    context: ReconcileContext,
     applying: ApplyContext,
     prune_result: PruneResult,
     observations: tuple[HealthResult, list[DriftReport]],
@@ -434,7 +324,8 @@ def _build_outcome(
     reported = not context.corrects_drift or bool(context.fights)
     outcome = SyncOutcome(
         revision=context.request.revision.commit,
-        complete=not applying.interrupted and not context.outside_window,
+        complete=not (applying.interrupted or context.outside_window or context.hooks.waiting),
+        hooks=context.hooks,
         window=context.window.closed,
         outside_window=context.outside_window,
         objects=len(context.state.objects) - sum(1 for item in held if item.id in context.state.objects),
@@ -466,7 +357,7 @@ def _is_transient(item: HeldObject, applying: ApplyContext) -> bool:
 
 
 def _update_state(
-    context: _ReconcileContext, applying: ApplyContext, prune_result: PruneResult, health: HealthResult
+    context: ReconcileContext, applying: ApplyContext, prune_result: PruneResult, health: HealthResult
 ) -> None:
     """Schedule the next reconcile and record what `is_up_to_date` needs."""
     sync_state = context.sync_state
@@ -479,6 +370,8 @@ def _update_state(
     if applying.applied or prune_result.report is not None:
         # Check again when the write overlay expires, because it can hide a concurrent change.
         context.requeue_within(WRITE_OVERLAY_S)
-    sync_state.has_pending = bool(health.waiting) or bool(prune_result.terminating) or applying.awaits_wave
+    sync_state.has_pending = (
+        bool(health.waiting or prune_result.terminating or context.hooks.waiting) or applying.awaits_wave
+    )
     sync_state.next_resync_s = context.now_s + context.requeue_after_s
     sync_state.last_input_key = () if applying.interrupted or prune_result.unknown else context.request.input_key

@@ -50,7 +50,7 @@ class SyncState:
 
     Attributes:
         inventory: the stored inventory; None if it must be loaded.
-        desired: the state that Git declares.
+        desired: the state that Git declares. `unsplit` is the same state before its hooks were taken out.
         last_applied: the version of each object that this process last applied.
         held: the objects whose apply was rejected, each with the attempt.
         dirty: the objects that informers reported as changed since the last plan.
@@ -74,6 +74,7 @@ class SyncState:
     store: InventoryStore | None = None
     inventory: InventoryRecord | None = None
     desired: DesiredState | None = None
+    unsplit: DesiredState | None = None
     last_applied: dict[ObjectId, DesiredManifest] = field(default_factory=dict)
     held: dict[ObjectId, tuple[HeldObject, AttemptKey]] = field(default_factory=dict)
     retries: dict[ObjectId, RetrySchedule] = field(default_factory=dict)

@@ -59,6 +59,23 @@ class PruneReport:
 
 
 @dataclass(frozen=True, slots=True)
+class HookReport:
+    """The state of a Sync's hooks.
+
+    Attributes:
+        run: the latest `HookRun`; empty if there is none.
+        waiting: why the hooks of this revision have not all succeeded, if they have not.
+        failure: the hook that failed, and why.
+        unapplied: the number of changes that wait for the hooks.
+    """
+
+    run: JsonObject = field(default_factory=dict)
+    waiting: str = ""
+    failure: str = ""
+    unapplied: int = 0
+
+
+@dataclass(frozen=True, slots=True)
 class SyncOutcome:
     """The result of a reconcile, from which the status is built.
 
@@ -110,6 +127,7 @@ class SyncOutcome:
     window: str = ""
     outside_window: int = 0
     is_unchanged: bool = False
+    hooks: HookReport = field(default_factory=HookReport)
 
 
 def build_status(
@@ -136,12 +154,13 @@ def build_status(
     _copy_fields(
         status, previous, ("lastAttemptedRevision", "lastAppliedRevision", "lastHandledReconcileAt", "lastPrune")
     )
-    _copy_fields(status, previous, ("counts", "inventory", "held", "drift", "recreated"))
+    _copy_fields(status, previous, ("counts", "inventory", "held", "drift", "recreated", "hooks"))
     if outcome.requested:
         status["lastHandledReconcileAt"] = outcome.requested
     if outcome.revision:
         status["lastAttemptedRevision"] = outcome.revision
     if outcome.problem is None and not outcome.suspended and not outcome.progress:
+        status.pop("hooks", None)
         status.update(_build_details(outcome, name=name, previous=previous, now=now))
     if outcome.complete and not outcome.held and outcome.revision:
         status["lastAppliedRevision"] = outcome.revision
@@ -159,7 +178,7 @@ def _build_details(outcome: SyncOutcome, *, name: str, previous: JsonObject, now
     details: dict[str, JsonValue] = {
         "counts": {
             "objects": outcome.objects + len(held),
-            "applied": outcome.objects - outcome.outside_window,
+            "applied": outcome.objects - outcome.outside_window - outcome.hooks.unapplied,
             "held": len(held),
             "drifted": len(drift),
             "unhealthy": unhealthy,
@@ -170,6 +189,8 @@ def _build_details(outcome: SyncOutcome, *, name: str, previous: JsonObject, now
         "held": [_encode_held(item, previous, now) for item in held[:MAX_LISTED_OBJECTS]],
         "drift": [_encode_drift(item, previous, now) for item in drift[:MAX_LISTED_OBJECTS]],
     }
+    if outcome.hooks.run:
+        details["hooks"] = outcome.hooks.run
     if outcome.pruned is not None:
         report: dict[str, JsonValue] = {
             "digest": outcome.pruned.digest,
@@ -240,10 +261,7 @@ def _build_ready(outcome: SyncOutcome, *, sync: str) -> Condition:
     removals = f"; not pruned yet: {_format_reasons(unfinished)}" if unfinished else ""
     if failure is not None:
         code, text = failure
-        is_forbidden = outcome.prune_forbidden or any(item.code is ErrorCode.FORBIDDEN for item in outcome.held)
-        remedy = (
-            f"; `gitops-ctl rights {sync}` prints the RBAC rules that its ServiceAccount needs" if is_forbidden else ""
-        )
+        remedy = _suggest_remedy(outcome, code, sync=sync)
         is_hidden = outcome.prune_blocked and code is not ErrorCode.PRUNE_BLOCKED
         consent = "; a prune also needs a consent: see the condition PruneBlocked" if is_hidden else ""
         is_full_text = code is ErrorCode.PRUNE_BLOCKED
@@ -254,7 +272,9 @@ def _build_ready(outcome: SyncOutcome, *, sync: str) -> Condition:
         return Condition("Ready", "Unknown", ErrorCode.WINDOW_CLOSED.reason, _join(text, removals))
     if outcome.progress or outcome.waiting or not outcome.complete:
         waits = f"waiting for {_format_reasons(outcome.waiting)}" if outcome.waiting else f"is being applied{at}"
-        return Condition("Ready", "Unknown", PROGRESSING, _join(outcome.progress or waits, removals))
+        return Condition(
+            "Ready", "Unknown", PROGRESSING, _join(outcome.progress or outcome.hooks.waiting or waits, removals)
+        )
     what = "1 object" if outcome.objects == 1 else f"{outcome.objects} objects"
     if outcome.deferred or (outcome.terminating and outcome.awaits_deletion):
         return Condition("Ready", "Unknown", PROGRESSING, f"applied {what}{at}{removals}")
@@ -264,6 +284,14 @@ def _build_ready(outcome: SyncOutcome, *, sync: str) -> Condition:
     )
     none = "" if outcome.objects else "; there are no documents under spec.path"
     return Condition("Ready", "True", SUCCEEDED, _join(f"applied {what}{at}{none}{removals}{kept}", unwatched))
+
+
+def _suggest_remedy(outcome: SyncOutcome, code: ErrorCode, *, sync: str) -> str:
+    if code is ErrorCode.HOOK_FAILED:
+        return f"; commit a fix, or run the hook again with `gitops-ctl reconcile gsync/{sync}`"
+    if outcome.prune_forbidden or any(item.code is ErrorCode.FORBIDDEN for item in outcome.held):
+        return f"; `gitops-ctl rights {sync}` prints the RBAC rules that its ServiceAccount needs"
+    return f"; {outcome.hooks.waiting}" if outcome.hooks.waiting else ""
 
 
 def _join(text: str, suffix: str) -> str:
@@ -279,6 +307,7 @@ def _list_failures(outcome: SyncOutcome) -> Iterator[tuple[ErrorCode, str]]:
     yield ErrorCode.SUSPENDED, SUSPENDED if outcome.suspended else ""
     if outcome.progress:
         return
+    yield ErrorCode.HOOK_FAILED, outcome.hooks.failure
     yield ErrorCode.OBJECTS_HELD, _format_held(outcome.held)
     yield ErrorCode.PRUNE_FAILED, _format_reasons(outcome.prune_failed)
     yield ErrorCode.PRUNE_BLOCKED, outcome.prune_blocked

@@ -527,11 +527,12 @@ spec:
                     type: array
                   hooks:
                     default: Hold
-                    description: Whether install and upgrade hooks of Helm and Argo CD are held (`Hold`) or left out (`Skip`).
-                      None is run.
+                    description: Whether the install, upgrade and sync hooks of Helm and Argo CD are held, left out (`Skip`)
+                      or run.
                     enum:
                     - Hold
                     - Skip
+                    - Run
                     type: string
                   randomValues:
                     default: Hold
@@ -800,7 +801,7 @@ spec:
                 type: boolean
               timeout:
                 default: 5m
-                description: Time that objects may take to become healthy.
+                description: Time that objects may take to become healthy, and that each hook may take to finish.
                 maxLength: 20
                 minLength: 2
                 pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
@@ -1075,6 +1076,82 @@ spec:
                 - digest
                 - count
                 - at
+                type: object
+              hooks:
+                description: The latest run of a Sync's hooks. There is one run for each version of the rendered objects.
+                properties:
+                  number:
+                    description: Number of the run, from 1.
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  revision:
+                    description: The commit that started the run.
+                    maxLength: 40
+                    minLength: 40
+                    pattern: ^[0-9a-f]{40}$
+                    type: string
+                  digest:
+                    description: Digest of the rendered objects and hooks.
+                    maxLength: 71
+                    minLength: 71
+                    pattern: ^sha256:[0-9a-f]{64}$
+                    type: string
+                  inputs:
+                    description: Digest of the latest commit and Sync generation that rendered them.
+                    maxLength: 71
+                    minLength: 71
+                    pattern: ^sha256:[0-9a-f]{64}$
+                    type: string
+                  operation:
+                    description: Which Helm hooks run. `FinishInstall` runs `pre-upgrade` and `post-install`, after an unfinished
+                      install.
+                    enum:
+                    - Install
+                    - FinishInstall
+                    - Upgrade
+                    type: string
+                  phase:
+                    description: Whether the run is before (`Pre`), among (`Sync`) or after (`Post`) the applies, or `Done`.
+                    enum:
+                    - Pre
+                    - Sync
+                    - Post
+                    - Done
+                    type: string
+                  step:
+                    description: Number of finished steps in this phase.
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  steps:
+                    description: Number of steps in this phase.
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  startedAt:
+                    format: date-time
+                    maxLength: 35
+                    pattern: ^[12][0-9]{3}-(0[1-9]|1[0-2])-(0[1-9]|[12][0-9]|3[01])T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\.[0-9]{1,9})?(Z|[+-]([01][0-9]|2[0-3]):[0-5][0-9])$
+                    type: string
+                    description: Time at which the hooks of the current step were created.
+                  failure:
+                    maxLength: 1000
+                    type: string
+                    description: The hook that failed, and why.
+                  request:
+                    maxLength: 256
+                    type: string
+                    description: Value of `gitops-ctl.dev/requested-at` at the failure. Another value runs the hook again.
+                required:
+                - number
+                - revision
+                - digest
+                - inputs
+                - operation
+                - phase
+                - step
+                - steps
                 type: object
               recreated:
                 description: The last 50 recreated objects, newest first.

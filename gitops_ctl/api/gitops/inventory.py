@@ -11,6 +11,7 @@ from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model
 from gitops_ctl.api.custom_kind import AGE, Column, CustomKind
 from gitops_ctl.api.fields import Count, DnsName, GroupName, KindName, ObjectMeta
+from gitops_ctl.api.gitops.hook_run import HookRun
 
 MAX_ENTRIES = 2000
 """Maximum number of entries in one shard."""
@@ -49,7 +50,7 @@ class InventoryEntry(Model):
     uid: _Uid = ""
     """UID of the object. Empty until the object has been observed."""
     declared_digest: _EntryDigest = ""
-    """Digest of the manifest in Git."""
+    """Digest of the manifest in Git. For a hook, it identifies the step that applied it."""
     applied_digest: _EntryDigest = ""
     """Digest of the live values of the declared fields, as the API server returned them."""
     prune_disabled: bool | None = None
@@ -83,6 +84,8 @@ class InventorySpec(Model):
     """Index of this shard, from 0."""
     entries: Annotated[tuple[InventoryEntry, ...], Field(max_length=MAX_ENTRIES)] = ()
     """The objects in this shard."""
+    hooks: HookRun | None = None
+    """The latest run of the Sync's hooks. Only in shard 0."""
 
 
 class Inventory(Model):

@@ -181,8 +181,8 @@ class Render(Model):
     """Pins for the remote dependencies in `Chart.yaml` and for the `helmCharts` of kustomizations."""
     remotes: Annotated[tuple[PinnedRemote, ...], Field(max_length=64)] = ()
     """Pins for the URLs in kustomizations. A Git URL whose `ref` is a full commit ID needs none."""
-    hooks: Literal["Hold", "Skip"] = "Hold"
-    """Whether install and upgrade hooks of Helm and Argo CD are held (`Hold`) or left out (`Skip`). None is run."""
+    hooks: Literal["Hold", "Skip", "Run"] = "Hold"
+    """Whether the install, upgrade and sync hooks of Helm and Argo CD are held, left out (`Skip`) or run."""
     random_values: Literal["Hold", "CreateOnce"] = "Hold"
     """Whether objects that a chart renders differently each time are held, or created once and never updated."""
 

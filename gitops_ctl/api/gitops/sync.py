@@ -31,6 +31,7 @@ from gitops_ctl.api.fields import (
     Timestamp,
     Uid,
 )
+from gitops_ctl.api.gitops.hook_run import HookRun
 from gitops_ctl.api.gitops.render import Render
 from gitops_ctl.api.gitops.sync_controls import IgnoreRule, ManagerNames, SyncWindow
 
@@ -153,7 +154,7 @@ class SyncSpec(Model):
     wait: bool = False
     """Report Ready only when every object is healthy."""
     timeout: Timeout = "5m"
-    """Time that objects may take to become healthy."""
+    """Time that objects may take to become healthy, and that each hook may take to finish."""
     health_checks: Annotated[tuple[HealthCheck, ...], Field(max_length=64)] = ()
     """Objects to wait for, and custom health rules."""
     suspend: bool = False
@@ -275,6 +276,7 @@ class SyncStatus(Model):
     drift: Annotated[tuple[DriftedObject, ...], Field(max_length=MAX_LISTED_OBJECTS)] = ()
     """The first 50 drifted objects. `counts.drifted` has the total."""
     last_prune: LastPrune | None = None
+    hooks: HookRun | None = None
     recreated: Annotated[tuple[RecreatedObject, ...], Field(max_length=MAX_LISTED_OBJECTS)] = ()
     """The last 50 recreated objects, newest first."""
     conditions: Conditions = ()

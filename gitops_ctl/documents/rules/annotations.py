@@ -100,6 +100,7 @@ def _accept_any(_: str, __: ObjectId) -> str:
 _CHECKS: Final[dict[str, ValueCheck]] = {
     names.ANNOTATION_APPLY: one_of(*names.APPLY_MODES),
     names.ANNOTATION_DEPENDS_ON: _check_depends_on,
+    names.ANNOTATION_HOOK: one_of("Run", "Random"),
     names.ANNOTATION_PRUNE: one_of(names.PRUNE_DISABLED),
     names.ANNOTATION_PROPAGATION: one_of(*names.PROPAGATION_POLICIES),
     names.ANNOTATION_RECREATE: _check_uid,

@@ -7,13 +7,15 @@ from typing import Final
 from gitops_ctl.api.names import ANNOTATION_APPLY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.json_value import JsonValue, get_object
+from gitops_ctl.documents.document_set import is_rendered_file
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
+from gitops_ctl.documents.rules.hooks import ARGO_HOOK, HELM_HOOK, parse_hook
 from gitops_ctl.documents.shape import ObjectDiagnostic
 
 _FOREIGN_ANNOTATIONS: Final[Mapping[str, str]] = {
-    "helm.sh/hook": "a Helm hook, which Helm runs only at certain steps of a release",
-    "argocd.argoproj.io/hook": "an Argo CD hook, which Argo CD runs only at certain steps of a sync",
+    HELM_HOOK: "a Helm hook, which Helm runs only at certain steps of a release",
+    ARGO_HOOK: "an Argo CD hook, which Argo CD runs only at certain steps of a sync",
     "config.kubernetes.io/local-config": "Kustomize or kpt configuration that is not meant for a cluster",
 }
 _HARMLESS: Final = ("", "false", "crd-install")
@@ -21,6 +23,7 @@ _HARMLESS: Final = ("", "false", "crd-install")
 _HOW_TO_APPLY: Final = (
     f"remove the object; to apply it like any other, remove this annotation or add {ANNOTATION_APPLY}: Override"
 )
+_HOW_TO_RUN: Final = f"set `render: {{kustomize: {{}}, hooks: Run}}` in its Sync to run it, or {_HOW_TO_APPLY}"
 
 _YTT_STATEMENT: Final = re.compile(rb"^#@(?: (?:load\(|if |for |def )|overlay/|data/values|yaml/)", re.MULTILINE)
 _YTT_VALUE: Final = re.compile(rb"[:-][ \t]+#@ ")
@@ -29,12 +32,13 @@ _YTT_VALUE: Final = re.compile(rb"[:-][ \t]+#@ ")
 def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
     """Reject documents that would otherwise be applied as plain objects, unless they set an apply mode."""
     annotations = get_object(document.tree, "metadata", "annotations")
-    if ANNOTATION_APPLY in annotations:
+    if ANNOTATION_APPLY in annotations or (is_rendered_file(document.file) and parse_hook(document.tree)):
         return
     for name, meaning in _FOREIGN_ANNOTATIONS.items() if annotations else ():
         if annotations.get(name, "") not in _HARMLESS:
             pointer = format_pointer(("metadata", "annotations", name))
-            yield ObjectDiagnostic(ErrorCode.NOT_RESOLVED, f"the object is {meaning}", pointer, _HOW_TO_APPLY)
+            hint = _HOW_TO_RUN if name in (HELM_HOOK, ARGO_HOOK) else _HOW_TO_APPLY
+            yield ObjectDiagnostic(ErrorCode.NOT_RESOLVED, f"the object is {meaning}", pointer, hint)
     if _is_ytt_template(document):
         hint = "render it with ytt before committing, and list the template in .gitops-ctlignore"
         yield ObjectDiagnostic(

@@ -12,6 +12,7 @@ from gitops_ctl.api.names import ANNOTATION_RECREATE, CISCO_GROUP
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, TransientError
 from gitops_ctl.core.ids import GroupVersionKind, ObjectId
+from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.tasks import map_bounded
 from gitops_ctl.documents.cel.health_sandbox import HealthSandbox
 from gitops_ctl.sync.apply.outage import OutageDetector
@@ -85,18 +86,20 @@ class ApplyContext:
     def now_s(self) -> float:
         return self.target.clock.boot_s()
 
-    async def save_inventory(self) -> None:
-        """Write `entries` to the Inventory."""
+    async def save_inventory(self, *, hooks: JsonObject | None = None) -> None:
+        """Write `entries` to the Inventory, and the record of the hooks if one is given."""
         sync_state = self.sync_state
         if sync_state.store is None or sync_state.inventory is None:
             raise RuntimeError("the inventory was not loaded")
         self.require_leader()
         inventory, sync_state.inventory = sync_state.inventory, None
-        sync_state.inventory = await sync_state.store.save(inventory, self.entries)
+        sync_state.inventory = await sync_state.store.save(inventory, self.entries, hooks=hooks)
 
 
-async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction]) -> None:
+async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction], *, is_for_hooks: bool = False) -> None:
     """Apply objects in waves. However this ends, the inventory lists every object that may exist.
+
+    Hooks and what they need ignore sync waves, and stop at the first hold: a Job must not start without its Role.
 
     Raises:
         TransientError: the API server is unreachable.
@@ -113,16 +116,19 @@ async def apply_stages(context: ApplyContext, applies: Sequence[ApplyAction]) ->
     await context.save_inventory()
     sync_waves: dict[int, list[ApplyAction]] = {}
     for action in applies:
-        sync_waves.setdefault(context.state.waves.get(action.id, 0), []).append(action)
+        sync_waves.setdefault(0 if is_for_hooks else context.state.waves.get(action.id, 0), []).append(action)
     outage = OutageDetector(context.target.client)
     try:
         for number, actions in sorted(sync_waves.items()):
-            by_id = {action.id: action for action in await _hold_for_earlier_waves(context, actions, wave=number)}
+            ready = actions if is_for_hooks else await _hold_for_earlier_waves(context, actions, wave=number)
+            by_id = {action.id: action for action in ready}
             for wave in order_applies({item: action.desired for item, action in by_id.items()}).waves:
                 if not context.should_continue():
                     context.interrupted = True
                     return
                 await _run_wave(context, [by_id[desired.id] for desired in wave], outage)
+                if is_for_hooks and any(desired.id in context.held for desired in wave):
+                    return
     finally:
         _drop_uncreated_entries(context, applies)
         await context.save_inventory()
@@ -133,7 +139,7 @@ async def _hold_for_earlier_waves(
 ) -> Sequence[ApplyAction]:
     """Return the actions of a sync wave that may run. Repairs never wait: they restore what was applied before."""
     changes = [action.desired for action in actions if action.reason not in REPAIRS]
-    if not context.state.waves or not changes or not (reason := await _find_unfinished_wave(context, before=wave)):
+    if not context.state.waves or not changes or not (reason := await find_unfinished_wave(context, before=wave)):
         return actions
     context.awaits_wave = True
     for desired in changes:
@@ -144,7 +150,7 @@ async def _hold_for_earlier_waves(
     return [action for action in actions if action.reason in REPAIRS]
 
 
-async def _find_unfinished_wave(context: ApplyContext, *, before: int) -> str:
+async def find_unfinished_wave(context: ApplyContext, *, before: int) -> str:
     """Return why the sync waves before this one are not finished, or an empty string."""
     state = context.state
     for held in (*state.broken_files.values(), *(item for item in state.held if item.id not in state.waves)):
@@ -385,4 +391,5 @@ async def _is_established(context: ApplyContext, desired: DesiredManifest) -> bo
 
 def collect_kinds(state: DesiredState, entries: Iterable[InventoryEntry]) -> set[GroupVersionKind]:
     """Return every kind that a Sync has to observe."""
-    return {desired.gvk for desired in state.objects.values()} | {entry.gvk for entry in entries}
+    declared = (*state.objects.values(), *(hook.desired for hook in state.hooks.values()))
+    return {desired.gvk for desired in declared} | {entry.gvk for entry in entries}

@@ -1,9 +1,10 @@
-"""Describe how a Sync's ignore rules, waves, windows and takeover affect one object, for `explain` and `diff`."""
+"""Describe how a Sync's ignore rules, waves, hooks, windows and takeover affect one object, for `explain` and `diff`."""
 
 from datetime import datetime
 
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_list, get_object, get_objects, get_str
+from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.documents.rules.ignored_fields import select_rules
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.sync.apply.field_path import list_field_paths
@@ -26,6 +27,7 @@ def describe_controls(sync: JsonObject, live: JsonObject, *, item: ObjectId, now
     facts = {
         "window": (evaluate_windows(windows, now=now).closed or "open") if windows else "",
         "syncWave": wave if live and spec.get("syncWaves") else "",
+        "hook": hook.describe() if (hook := parse_hook(live)) else "",
         "ignoredFields": _format_rules(select_rules(get_objects(spec, "ignoreFields"), item)),
         "leftByFormerTool": ", ".join(left[:10]) + (f" and {len(left) - 10} more" if len(left) > 10 else ""),
     }

@@ -43,6 +43,8 @@ from gitops_ctl.sync.explain.model import (
     list_held_items,
     sort_items,
 )
+from gitops_ctl.sync.hooks.plan import split_hooks
+from gitops_ctl.sync.hooks.preview import preview_hooks
 from gitops_ctl.sync.live.cluster import LiveCluster
 from gitops_ctl.sync.live.digest import build_view
 from gitops_ctl.sync.model import (
@@ -116,8 +118,11 @@ async def compare(request: DiffRequest) -> Comparison:
     sync = request.sync
     discovery = await request.cluster.mapper.get_discovery()
     state = await request.index.get_state(sync, revision=request.revision, discovery=discovery)
+    state = split_hooks(state)
     dry_run = _DryRun(request, discovery, state)
     items = list(list_held_items(state, request.entries))
+    remover = Remover(request.cluster, request.account, require_leader=lambda: None)
+    items += await preview_hooks(state, sync.status.hooks, entries=request.entries, remover=remover)
     if not state.all_held:
         declared = [desired for desired in state.objects.values() if desired.mode is not ApplyMode.IGNORE]
         items += await map_bounded(dry_run.evaluate, declared, width=CONCURRENCY)

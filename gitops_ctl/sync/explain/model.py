@@ -45,6 +45,7 @@ class DiffAction(enum.StrEnum):
     CREATE = "create"
     CHANGE = "change"
     RECREATE = "recreate"
+    RUN = "run"
     PRUNE = "prune"
     HELD = "held"
     UNKNOWN = "unknown"
@@ -54,7 +55,7 @@ class DiffAction(enum.StrEnum):
     @property
     def changes(self) -> bool:
         """True if the action modifies the cluster."""
-        return self in (DiffAction.CREATE, DiffAction.CHANGE, DiffAction.RECREATE, DiffAction.PRUNE)
+        return self in (DiffAction.CREATE, DiffAction.CHANGE, DiffAction.RECREATE, DiffAction.RUN, DiffAction.PRUNE)
 
 
 _ORDER: Final = {action: number for number, action in enumerate(DiffAction)}

@@ -17,7 +17,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import API_VERSION, FIELD_MANAGER, GROUP, VERSION
 from gitops_ctl.core.errors import BlockedError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId, get_resource_version
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_objects, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_bool, get_int, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import AlreadyExists, KindNotServed, NamespaceMissing
 from gitops_ctl.sync.model import InventoryEntry, OwnerId
@@ -29,11 +29,12 @@ FRAME_BYTES: Final = 4096
 
 @dataclass(frozen=True, slots=True)
 class Shard:
-    """One Inventory object. An empty `version` means that it is not stored yet."""
+    """One Inventory object. An empty `version` means that it is not stored yet. Only the first has `hooks`."""
 
     number: int
     entries: Mapping[ObjectId, InventoryEntry] = field(default_factory=dict)
     version: str = ""
+    hooks: JsonObject = field(default_factory=dict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +43,11 @@ class InventoryRecord:
 
     shards: tuple[Shard, ...] = ()
     entries: Mapping[ObjectId, InventoryEntry] = field(default_factory=dict)
+
+    @property
+    def hooks(self) -> JsonObject:
+        """The stored `HookRun`; empty if there is none."""
+        return self.shards[0].hooks if self.shards else {}
 
     @classmethod
     def from_shards(cls, shards: Iterable[Shard]) -> "InventoryRecord":
@@ -115,7 +121,7 @@ def assign_shards(
     return InventoryRecord.from_shards(
         before[number]
         if number in before and _has_same_entries(before[number].entries, entries)
-        else Shard(number, entries, before[number].version if number in before else "")
+        else replace(before.get(number, Shard(number)), entries=entries)
         for number, entries in enumerate(kept)
     )
 
@@ -205,7 +211,9 @@ class InventoryStore:
                 continue
             entries = [decode_entry(item) for item in get_objects(obj, "spec", "entries")]
             version = get_resource_version(obj)
-            shards.append(Shard(number, {entry.id: entry for entry in entries}, version))
+            shards.append(
+                Shard(number, {entry.id: entry for entry in entries}, version, get_object(obj, "spec", "hooks"))
+            )
 
     async def check_stored(
         self, record: InventoryRecord, *, is_stored: Callable[[NamespacedName], bool]
@@ -227,13 +235,17 @@ class InventoryStore:
             shards.append(shard if exists else replace(shard, version=""))
         return InventoryRecord(tuple(shards), record.entries)
 
-    async def save(self, record: InventoryRecord, desired: Mapping[ObjectId, InventoryEntry]) -> InventoryRecord:
-        """Store exactly `desired`. Only changed shards are written, starting with those that gain entries.
+    async def save(
+        self, record: InventoryRecord, desired: Mapping[ObjectId, InventoryEntry], *, hooks: JsonObject | None = None
+    ) -> InventoryRecord:
+        """Store exactly `desired`, and `hooks` if given. Only changed shards are written, first those that gain entries.
 
         Raises:
             Conflict: another writer changed a shard; load again.
         """
         target = assign_shards(record, desired)
+        if hooks is not None and hooks != target.hooks:
+            target = replace(target, shards=(replace(target.shards[0], hooks=hooks), *target.shards[1:]))
         before = {shard.number: shard for shard in record.shards}
         written: dict[int, Shard] = {}
         changed = [shard for shard in target.shards if shard is not before.get(shard.number) or not shard.version]
@@ -327,6 +339,7 @@ class InventoryStore:
                 "owner": {"sync": inventory_owner.name, "uid": inventory_owner.uid, "id": str(inventory_owner.owner)},
                 "shard": shard.number,
                 "entries": [encode_entry(entry) for _, entry in sorted(shard.entries.items())],
+                **({"hooks": shard.hooks} if shard.hooks else {}),
             },
         }
 

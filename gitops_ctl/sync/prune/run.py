@@ -353,7 +353,7 @@ def _check_guards(
     from the inventory, which keeps every entry until the whole set is deleted: the remaining and the deleted objects
     together match the consented digest.
     """
-    remaining = len(removal.state.declared_ids - removal.state.hidden)
+    remaining = len(removal.state.declared_ids - removal.state.hidden - removal.state.hooks.keys())
     decision = check_size_guard(
         classified.to_delete,
         remaining=remaining,

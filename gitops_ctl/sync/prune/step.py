@@ -51,6 +51,7 @@ class PruneContext:
         others: the objects that other Syncs declare.
         closed_window: why the Sync's windows forbid deletions now, if they do.
         explain_wait: returns why `others` may lack the claims of another shard, if it may.
+        awaits_hooks: the hooks of this revision have not all succeeded.
     """
 
     sync: Sync
@@ -61,6 +62,7 @@ class PruneContext:
     others: Collection[ObjectId]
     closed_window: str = ""
     explain_wait: Callable[[], str] = str
+    awaits_hooks: bool = False
 
 
 async def prepare_removal(
@@ -159,10 +161,11 @@ async def _find_moved(context: PruneContext, candidate_ids: Collection[ObjectId]
 
 
 async def prune(deps: SyncDependencies, context: PruneContext, apply_context: ApplyContext) -> PruneResult:
-    """Prune the objects that were removed from Git, provided that the desired state is complete and valid."""
+    """Prune the objects that were removed from Git, provided that the desired state is valid and its hooks succeeded."""
     sync_state, state, now_s = apply_context.sync_state, apply_context.state, apply_context.now_s
     candidates = find_candidates(state, apply_context.entries.values())
     stop = explain_stop(state, held=apply_context.held.values()) if candidates else ""
+    stop = stop or ("nothing is pruned until the hooks have succeeded" if context.awaits_hooks else "")
     sync_state.undeclared_since_s = (
         {} if stop else {entry.id: sync_state.undeclared_since_s.get(entry.id, now_s) for entry in candidates}
     )

@@ -138,7 +138,7 @@ def full_objects() -> dict[str, dict[str, Any]]:
     return {
         "GitSource": with_status(source, **_source_status()),
         "Sync": with_status(sync, **_sync_status()),
-        "Inventory": an_inventory(shard=1, entries=[entry]),
+        "Inventory": an_inventory(shard=1, entries=[entry], hooks=_a_hook_run()),
         **full_talos_objects(),
         "Proposal": a_full_proposal(),
         "TopologySource": a_full_topology_source(),
@@ -233,6 +233,13 @@ def _source_status() -> dict[str, Any]:
     }
 
 
+def _a_hook_run() -> dict[str, Any]:
+    return {
+        **{"number": 1, "revision": COMMIT, "digest": DIGEST, "inputs": DIGEST, "operation": "Install"},
+        **{"phase": "Pre", "step": 0, "steps": 1, "startedAt": MOMENT, "failure": "no", "request": "now"},
+    }
+
+
 def _sync_status() -> dict[str, Any]:
     counts = ("objects", "applied", "held", "drifted", "unhealthy", "kept", "terminating")
     held = {"object": "ConfigMap/a/b", "reason": "DocumentInvalid", "message": "no", "file": "a.yaml", "line": 1}
@@ -247,6 +254,7 @@ def _sync_status() -> dict[str, Any]:
         "held": [{**held, "since": MOMENT}],
         "drift": [{**drift, "since": MOMENT}],
         "lastPrune": {"digest": DIGEST, "count": 1, "at": MOMENT, "consentCommit": COMMIT},
+        "hooks": _a_hook_run(),
         "recreated": [{"object": "ConfigMap/a/b", "uid": "u-1", "consentCommit": COMMIT, "at": MOMENT}],
         "conditions": [a_condition()],
     }

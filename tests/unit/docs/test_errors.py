@@ -30,7 +30,7 @@ HELD_BY_RULES_OF_DOMAINS = {"NotFromGit"}
 
 READY = {  # without Succeeded
     *("ObjectsHeld", "PruneBlocked", "PruneFailed", "HealthCheckFailed", "DependencyNotReady", "SourceNotFound"),
-    *("SourceNotTrusted", "SourceNotAccepted", "ClusterUnreachable", "Suspended"),
+    *("SourceNotTrusted", "SourceNotAccepted", "ClusterUnreachable", "Suspended", "HookFailed"),
 }
 OURS = {
     *("Unavailable", "Blocked", "Forbidden", "NotFound", "Conflict", "LeadershipLost", "CrdOutdated"),

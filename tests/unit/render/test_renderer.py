@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.sandbox.confinement import get_landlock_version
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.local.programs.renderers import locate_renderer
 from gitops_ctl.render import kustomize
 from gitops_ctl.render.programs import Programs
@@ -192,6 +193,24 @@ def test_hooks_are_held_or_left_out_and_excluded_objects_are_hidden(checkout: Ch
     assert {name.name for name in documents.hidden_ids} == {"probe", "cleanup", "foreign"}
     skipped = checkout.render({}, {**HELM, "exclude": exclude, "hooks": "Skip"})
     assert (get_values(skipped), skipped.problems) == ({"plain": "1"}, ())
+    run = checkout.render({}, {**HELM, "exclude": exclude, "hooks": "Run"})
+    assert ({item.id.name for item in run.documents if parse_hook(item.tree)}, run.problems) == (
+        {"install", "argo"},
+        (),
+    )
+    assert {item.object.name for item in run.warnings if item.object} == {"install", "cleanup"}
+
+
+@pytest.mark.parametrize("programs", [HELM, KUSTOMIZE, HELM | KUSTOMIZE], ids=["helm", "kustomize", "both"])
+def test_hooks_with_generate_name_get_names_that_survive_a_change(checkout: Checkout, programs: Any) -> None:
+    def list_names(value: str) -> list[str]:
+        text = config_map("task-", value, annotations={"argocd.argoproj.io/hook": "Sync"}) * 2
+        text = text.replace('"name"', '"generateName"')
+        files = chart("app", {"all.yaml": text}) if "helm" in programs else {"app/all.yaml": text}
+        return sorted(get_values(checkout.render(files, {**programs, "hooks": "Run"})))
+
+    names = list_names("1")
+    assert ([name[:-5] for name in names], list_names("2")) == (["task-", "task-"], names)
 
 
 @pytest.mark.slow

@@ -1,0 +1,84 @@
+"""Read the annotations of Helm hooks and Argo CD hooks. No I/O.
+
+The defaults follow pkg/action/hooks.go of https://github.com/helm/helm and pkg/sync/hook of
+https://github.com/argoproj/gitops-engine.
+"""
+
+import re
+from dataclasses import dataclass
+from typing import Final
+
+from gitops_ctl.api.names import ANNOTATION_APPLY, ANNOTATION_HOOK
+from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+
+HELM_HOOK: Final = "helm.sh/hook"
+ARGO_HOOK: Final = "argocd.argoproj.io/hook"
+
+ARGO_EVENTS: Final = frozenset({"PreSync", "Sync", "PostSync"})
+INSTALL_EVENTS: Final = frozenset({"pre-install", "post-install"})
+RUN_EVENTS: Final = ARGO_EVENTS | INSTALL_EVENTS | {"pre-upgrade", "post-upgrade"}
+UNSUPPORTED_EVENTS: Final = frozenset({"pre-delete", "post-delete", "PreDelete", "PostDelete", "SyncFail"})
+"""Events that happen to a Sync, but for which it runs no hook."""
+IDLE_EVENTS: Final = frozenset({"test", "test-success", "test-failure", "pre-rollback", "post-rollback", "Skip"})
+"""Events that never happen to a Sync."""
+
+_WEIGHTS: Final = ("argocd.argoproj.io/sync-wave", "helm.sh/hook-weight")
+_POLICIES: Final = ("argocd.argoproj.io/hook-delete-policy", "helm.sh/hook-delete-policy")
+
+
+@dataclass(frozen=True, slots=True)
+class HookSettings:
+    """When a hook runs, and when it is deleted.
+
+    Attributes:
+        is_replaceable: it has the policy `before-hook-creation`, which is the default of both tools.
+        is_random: the chart renders it differently each time.
+    """
+
+    events: frozenset[str]
+    weight: int
+    deletes_on_success: bool
+    deletes_on_failure: bool
+    is_replaceable: bool
+    is_random: bool
+
+    @property
+    def is_argo(self) -> bool:
+        return self.events <= ARGO_EVENTS
+
+    def describe(self) -> str:
+        """Return the events and the weight, for a message."""
+        weight = f", {'wave' if self.is_argo else 'weight'} {self.weight}" if self.weight else ""
+        return ", ".join(sorted(self.events)) + weight
+
+
+def list_hook_events(obj: JsonObject) -> frozenset[str]:
+    """Return the events of a hook. Argo CD's annotation wins, and an apply mode makes it an ordinary object."""
+    annotations = get_object(obj, "metadata", "annotations")
+    if ANNOTATION_APPLY in annotations:
+        return frozenset()
+    # `crd-install` is a Helm 2 hook that only applied a CRD first.
+    argo, helm = (_split(annotations, name) - {"false", "crd-install"} for name in (ARGO_HOOK, HELM_HOOK))
+    return argo or helm
+
+
+def parse_hook(obj: JsonObject) -> HookSettings | None:
+    """Return the settings of an object that a render has marked as a hook to run, or None for any other object."""
+    annotations = get_object(obj, "metadata", "annotations")
+    if ANNOTATION_HOOK not in annotations or not (events := list_hook_events(obj) & RUN_EVENTS):
+        return None
+    policies = {word.replace("-", "").lower() for name in _POLICIES for word in _split(annotations, name)}
+    # Both tools ignore a weight that is not a number, so charts that have one exist.
+    weights = (get_str(annotations, name).strip() for name in _WEIGHTS)
+    return HookSettings(
+        events,
+        weight=next((int(text) for text in weights if re.fullmatch(r"[-+]?[0-9]{1,18}", text)), 0),
+        deletes_on_success="hooksucceeded" in policies,
+        deletes_on_failure="hookfailed" in policies,
+        is_replaceable=not policies or "beforehookcreation" in policies,
+        is_random=annotations[ANNOTATION_HOOK] == "Random",
+    )
+
+
+def _split(annotations: JsonObject, name: str) -> frozenset[str]:
+    return frozenset(word.strip() for word in get_str(annotations, name).split(",")) - {""}

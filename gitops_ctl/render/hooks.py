@@ -1,0 +1,57 @@
+"""Prepare the hooks in the input and output of a render for a Sync that runs them. No I/O."""
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from gitops_ctl.api.gitops.render import Render
+from gitops_ctl.api.names import ANNOTATION_DEPENDS_ON, ANNOTATION_HOOK
+from gitops_ctl.core.canonical import canonical_json, digest
+from gitops_ctl.core.json_value import get_object, get_str
+from gitops_ctl.documents.loader import Document, split_texts
+from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
+from gitops_ctl.documents.rules.hooks import RUN_EVENTS, list_hook_events
+
+_MAX_PREFIX: Final = 58
+"""As in Kubernetes, so that the name of a Job fits into a label."""
+
+
+def name_hooks(data: bytes, *, settings: Render, place: str) -> bytes:
+    """Give each hook that has `generateName` a name, which stays the same while the hook stays in its `place`.
+
+    Kustomize rejects an object without a name, and a Sync finds a hook by its name after a restart.
+    """
+    if settings.hooks == "Hold" or b"generateName" not in data:
+        return data
+    seen = Counter[str]()
+
+    def rename(text: bytes) -> bytes:
+        parsed = parse_yaml(text, limits=ParseLimits(size=2**22), relaxed=True)
+        obj = parsed.value if isinstance(parsed.value, Mapping) and not parsed.diagnostics else {}
+        metadata = dict(get_object(obj, "metadata"))
+        prefix = metadata.pop("generateName", None)
+        if not isinstance(prefix, str) or not list_hook_events(obj):
+            return text
+        seen[prefix] += 1
+        name = metadata.get("name") or prefix[:_MAX_PREFIX] + digest([place, prefix, seen[prefix]])[-5:]
+        return b"---\n" + canonical_json({**obj, "metadata": {**metadata, "name": name}}) + b"\n"
+
+    return b"".join(rename(text) if b"generateName" in text else text for text in split_texts(data))
+
+
+def find_copies(documents: Sequence[Document]) -> list[Document]:
+    """Return the hooks that repeat an ordinary object, as charts do to give a hook its Secret or ServiceAccount."""
+    ordinary = {item.id for item in documents if not list_hook_events(item.tree)}
+    return [item for item in documents if item.id in ordinary and list_hook_events(item.tree)]
+
+
+def build_hook_annotations(document: Document, *, copies: Sequence[Document], is_random: bool) -> dict[str, str]:
+    """Return the annotations that mark a hook to run. The ordinary objects that replace `copies` are applied first."""
+    events = list_hook_events(document.tree) & RUN_EVENTS
+    if not events:
+        return {}
+    annotations = {ANNOTATION_HOOK: "Random" if is_random else "Run"}
+    if needed := [str(item.id) for item in copies if events & list_hook_events(item.tree)]:
+        own = get_str(document.tree, "metadata", "annotations", ANNOTATION_DEPENDS_ON)
+        annotations[ANNOTATION_DEPENDS_ON] = ",".join(filter(None, (own, *needed)))
+    return annotations

@@ -1,0 +1,256 @@
+"""Decide which hooks run, in which order, and which applies wait for them. No I/O.
+
+A run has the phases Pre, Sync and Post. A phase is a list of steps, and the hooks of a step start together. Each step
+has a token, which its objects carry, so that a new process can tell them from those of an earlier run.
+"""
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from itertools import groupby
+from typing import Final
+
+from gitops_ctl.api.gitops.hook_run import HookOperation, HookPhase, HookRun
+from gitops_ctl.api.names import ANNOTATION_HOOK_STEP
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.codes import ErrorCode
+from gitops_ctl.core.ids import GroupKind, ObjectId
+from gitops_ctl.core.json_value import get_object
+from gitops_ctl.documents.check.sync_paths import SYNC
+from gitops_ctl.documents.rules.hooks import parse_hook
+from gitops_ctl.sync.desired.order import CLAIM, CONTAINER_KINDS, VOLUME
+from gitops_ctl.sync.desired.waves import list_implicit_dependencies
+from gitops_ctl.sync.model import (
+    ApplyMode,
+    ApplyStage,
+    DesiredManifest,
+    DesiredState,
+    HeldObject,
+    Hook,
+    InventoryEntry,
+    short_digest,
+)
+
+TASK_KINDS: Final = frozenset({GroupKind("batch", "Job"), GroupKind("", "Pod"), GroupKind("argoproj.io", "Workflow")})
+"""Kinds that run to completion, and so are replaced in each run. Any other hook is updated in place."""
+
+TTL: Final = "ttlSecondsAfterFinished"
+
+_NEVER_DELETED: Final = CONTAINER_KINDS | {CLAIM, VOLUME}
+_FOLLOWS_GIT: Final = (ApplyMode.SHARED, ApplyMode.OVERRIDE)
+_NEXT_PHASE: Final[Mapping[HookPhase, HookPhase]] = {"Pre": "Sync", "Sync": "Post", "Post": "Done"}
+
+
+@dataclass(frozen=True, slots=True)
+class HookStep:
+    """Hooks that start together, as they are applied. `event` is the name that their tool has for the phase."""
+
+    hooks: tuple[Hook, ...]
+    event: str
+    token: str
+
+    @property
+    def weight(self) -> int:
+        return self.hooks[0].settings.weight
+
+    @property
+    def is_argo(self) -> bool:
+        return self.hooks[0].settings.is_argo
+
+
+def split_hooks(state: DesiredState) -> DesiredState:
+    """Move the hooks out of `objects`, so that they are neither planned nor checked for drift or health."""
+    hooks = {
+        item: Hook(desired, settings, get_object(desired.manifest, "spec").get(TTL) if is_task(item) else None)
+        for item, desired in state.objects.items()
+        if (settings := parse_hook(desired.manifest)) is not None
+    }
+    if not hooks:
+        return state
+
+    def detach(desired: DesiredManifest) -> DesiredManifest:
+        """Phases and weights order the hooks, so a dependency on one has no effect."""
+        return replace(desired, depends_on=tuple(item for item in desired.depends_on if item not in hooks))
+
+    denied = tuple(_hold_undeletable(state, hooks.values()))
+    return replace(
+        state,
+        objects={item: detach(desired) for item, desired in state.objects.items() if item not in hooks},
+        hooks={item: replace(hook, desired=detach(hook.desired)) for item, hook in hooks.items()},
+        content=_compute_content(state, hooks),
+        held=(*state.held, *denied),
+        complete=state.complete and not denied,
+    )
+
+
+def _hold_undeletable(state: DesiredState, hooks: Iterable[Hook]) -> Iterator[HeldObject]:
+    """A hook deletes objects without a prune, so it needs the same authority."""
+    for desired in (hook.desired for hook in hooks if may_delete(hook.desired)):
+        if state.guard is not None and (text := state.guard.find_denial(desired.id.group_kind, "delete", False)):
+            yield HeldObject(desired.id, ErrorCode.RENDER_NOT_AUTHORIZED, text, desired.file, desired.line)
+
+
+def _compute_content(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:
+    """Leave out what changes without a new version of the application: random values, and the Sync's own settings."""
+    return digest(
+        [
+            [str(item), desired.manifest]
+            for item, desired in sorted(state.objects.items())
+            if desired.mode in _FOLLOWS_GIT and not _is_own_sync(desired)
+            if item not in hooks or not hooks[item].settings.is_random
+        ]
+    )
+
+
+def _is_own_sync(desired: DesiredManifest) -> bool:
+    return desired.id == ObjectId(*SYNC, desired.owner.namespace, desired.owner.sync)
+
+
+def is_task(item: ObjectId) -> bool:
+    """Return True for an object that runs to completion."""
+    return item.group_kind in TASK_KINDS
+
+
+def may_delete(desired: DesiredManifest) -> bool:
+    """Return False for an object that no delete policy removes, because data would go with it."""
+    return desired.id.group_kind not in _NEVER_DELETED and not desired.prune_disabled
+
+
+def list_evidence(state: DesiredState) -> list[DesiredManifest]:
+    """Return the objects whose existence shows that the application is installed. Others are often made beforehand."""
+
+    def is_evidence(desired: DesiredManifest) -> bool:
+        return (
+            desired.mode in _FOLLOWS_GIT and desired.id.group_kind not in CONTAINER_KINDS and not _is_own_sync(desired)
+        )
+
+    hooks = (hook.desired for hook in state.hooks.values())
+    return list(filter(is_evidence, state.objects.values())) or list(filter(is_evidence, hooks))
+
+
+def get_next_operation(previous: HookRun) -> HookOperation:
+    """Return the operation after a run. Install hooks stay due until their phase has succeeded once."""
+    phase = _NEXT_PHASE[previous.phase] if 0 < previous.steps <= previous.step else previous.phase
+    if previous.operation == "Upgrade" or phase == "Done":
+        return "Upgrade"
+    return previous.operation if phase == "Pre" else "FinishInstall"
+
+
+def start_run(state: DesiredState, *, operation: HookOperation, number: int, commit: str, inputs: str) -> HookRun:
+    """Return a run at its first step."""
+    run = HookRun(
+        number=number,
+        revision=commit,
+        digest=state.content,
+        inputs=inputs,
+        operation=operation,
+        phase="Pre",
+        step=0,
+        steps=0,
+    )
+    return run.model_copy(update={"steps": len(list_steps(state, run))})
+
+
+def finish_step(run: HookRun) -> HookRun:
+    """Return the run after the success of its current step."""
+    return run.model_copy(update={"step": run.step + 1, "started_at": None, "failure": None, "request": None})
+
+
+def finish_phase(state: DesiredState, run: HookRun) -> HookRun:
+    """Return the run at the first step of its next phase."""
+    later = run.model_copy(update={"phase": _NEXT_PHASE[run.phase], "step": 0})
+    return later.model_copy(update={"steps": len(list_steps(state, later))})
+
+
+def compute_token(run: HookRun, step: int) -> str:
+    """Return the token of a step in the current phase."""
+    return short_digest(f"{run.number}/{run.revision}/{run.phase}/{step}".encode())
+
+
+def _list_events(run: HookRun) -> tuple[str, ...]:
+    return {
+        "Pre": ("PreSync", "pre-install" if run.operation == "Install" else "pre-upgrade"),
+        "Sync": ("Sync",),
+        "Post": ("PostSync", "post-upgrade" if run.operation == "Upgrade" else "post-install"),
+    }.get(run.phase, ())
+
+
+def _list_due(state: DesiredState, run: HookRun) -> list[Hook]:
+    return [hook for hook in state.hooks.values() if not hook.settings.events.isdisjoint(_list_events(run))]
+
+
+def list_steps(state: DesiredState, run: HookRun, entries: Collection[InventoryEntry] = ()) -> list[HookStep]:
+    """Return the steps of the current phase."""
+    steps, events = list[HookStep](), _list_events(run)
+    for _, group in groupby(sorted(_list_due(state, run), key=lambda hook: (_rank(hook), hook.id)), key=_rank):
+        token = compute_token(run, len(steps))
+        hooks = _keep_names(list(group), [entry.id for entry in entries if entry.declared == token])
+        event = min(hooks[0].settings.events.intersection(events))
+        steps.append(HookStep(tuple(_mark(hook, token) for hook in hooks), event, token))
+    return steps
+
+
+def _rank(hook: Hook) -> tuple[int, int, str, str]:
+    """Argo CD starts a wave at once, and Helm one hook at a time, by name. What a Pod may need comes before both."""
+    if hook.settings.is_argo:
+        return hook.settings.weight, 1, "", ""
+    if hook.desired.stage < ApplyStage.WORKLOADS:
+        return hook.settings.weight, 0, "", ""
+    return hook.settings.weight, 2, hook.id.name, str(hook.id)
+
+
+def _keep_names(hooks: list[Hook], started: Collection[ObjectId]) -> list[Hook]:
+    """Follow a hook whose name is random under the name that it started with. A new process renders another one."""
+    unmatched = sorted(set(started).difference(hook.id for hook in hooks))
+    result = []
+    for hook in hooks:
+        alike = (item for item in unmatched if item._replace(name=hook.id.name) == hook.id)
+        if hook.id in started or (item := next(alike, None)) is None:
+            result.append(hook)
+            continue
+        unmatched.remove(item)
+        manifest = hook.desired.manifest
+        renamed = {**manifest, "metadata": {**get_object(manifest, "metadata"), "name": item.name}}
+        result.append(replace(hook, desired=replace(hook.desired, id=item, manifest=renamed)))
+    return result
+
+
+def _mark(hook: Hook, token: str) -> Hook:
+    """Add the token, and hold back the TTL, which could delete a Job before its result is read."""
+    desired, manifest = hook.desired, hook.desired.manifest
+    if hook.ttl_s is not None:
+        spec = {name: value for name, value in get_object(manifest, "spec").items() if name != TTL}
+        manifest = {**manifest, "spec": spec}
+    introduced = {**desired.introduced, ANNOTATION_HOOK_STEP: token}
+    return replace(hook, desired=replace(desired, manifest=manifest, digest=token, introduced=introduced))
+
+
+def list_finished(state: DesiredState, run: HookRun) -> list[Hook]:
+    """Return the hooks to clean up when the current phase ends: Helm's after their phase, and all after the last."""
+    hooks = state.hooks.values() if run.phase == "Post" else _list_due(state, run)
+    finished = (hook for hook in hooks if run.phase == "Post" or not hook.settings.is_argo)
+    return sorted(finished, key=lambda hook: (_rank(hook), hook.desired.stage, hook.id), reverse=True)
+
+
+def collect_prerequisites(
+    state: DesiredState, run: HookRun, entries: Mapping[ObjectId, InventoryEntry]
+) -> set[ObjectId]:
+    """Return the ordinary objects that are applied before the hooks of the current phase."""
+    known = {item for item, entry in entries.items() if entry.uid}
+    pending = [
+        desired for item, desired in state.objects.items() if item.group_kind in CONTAINER_KINDS and item not in known
+    ]
+    needed = {desired.id for desired in pending}
+    pending += [hook.desired for hook in _list_due(state, run)]
+    while pending:
+        desired = pending.pop()
+        found = {*list_implicit_dependencies(desired, state), *desired.depends_on} & state.objects.keys()
+        pending += [state.objects[item] for item in found - needed]
+        needed |= found
+    return needed
+
+
+def is_before(item: ObjectId, step: HookStep | None, *, run: HookRun, state: DesiredState) -> bool:
+    """Return True if an ordinary object is applied before a step, or before the end of the phase if there is none."""
+    if run.phase == "Sync" and step is not None:
+        return state.waves.get(item, 0) <= step.weight
+    return run.phase != "Pre"

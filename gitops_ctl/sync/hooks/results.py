@@ -1,0 +1,38 @@
+"""Read the outcome of a hook from its live object. No I/O."""
+
+from gitops_ctl.api.names import ANNOTATION_HOOK_STEP
+from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
+from gitops_ctl.sync.health.kstatus import compute_health
+from gitops_ctl.sync.hooks.plan import is_task
+from gitops_ctl.sync.model import CURRENT, HealthStatus, Hook, ObjectHealth
+
+RUNNING = ObjectHealth(HealthStatus.IN_PROGRESS, "has not finished")
+
+
+def get_token(live: JsonObject | None) -> str:
+    """Return the token of the step that applied an object."""
+    return get_str(live or {}, "metadata", "annotations", ANNOTATION_HOOK_STEP)
+
+
+def compute_result(hook: Hook, live: JsonObject, *, now_s: float) -> ObjectHealth:
+    """Return Current, Failed or InProgress. Argo CD waits for the health of any hook, and Helm only for tasks."""
+    if is_task(hook.id):
+        return compute_task_result(live)
+    health = compute_health(live) if hook.settings.is_argo else CURRENT
+    status = health.get_status(now_s)
+    is_final = status in (HealthStatus.CURRENT, HealthStatus.FAILED)
+    return ObjectHealth(status if is_final else HealthStatus.IN_PROGRESS, health.message)
+
+
+def compute_task_result(live: JsonObject) -> ObjectHealth:
+    """Unlike for health, a suspended Job and a running Pod have not succeeded, and a Pod can fail."""
+    if get_str(live, "kind") == "Job":
+        conditions = (item for item in get_objects(live, "status", "conditions") if get_str(item, "status") == "True")
+        outcomes = {get_str(item, "type"): item for item in conditions}
+    else:
+        outcomes = {get_str(live, "status", "phase"): get_object(live, "status")}
+    if (failure := outcomes.get("Failed") or outcomes.get("Error")) is not None:
+        return ObjectHealth(
+            HealthStatus.FAILED, get_str(failure, "message") or get_str(failure, "reason") or "see its logs"
+        )
+    return CURRENT if outcomes.keys() & {"Complete", "Succeeded"} else RUNNING
