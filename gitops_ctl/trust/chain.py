@@ -44,7 +44,7 @@ from gitops_ctl.trust.recovery.search import (
     search_recovery,
 )
 from gitops_ctl.trust.rejection import StalledRange, format_recover_command, format_rejection
-from gitops_ctl.trust.verdict import ACCEPTED, CommitRefused, to_commit_error
+from gitops_ctl.trust.verdict import ACCEPTED, CommitRefused, get_object_id, to_commit_error
 from gitops_ctl.trust.verifiers import build_scope, build_verifier, new_verifier
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
@@ -151,12 +151,10 @@ class _RangeVerification:
             return self._build_verdict(ErrorCode.VERIFICATION_IN_PROGRESS.reason, pending=True, message=message)
         except CommitRefused as error:
             return self._reject(error)
-        except NotFound as error:
-            return self._reject(to_commit_error(error, commit=error.subject or self._request.tip))
-        except Refused as error:
+        except (NotFound, Refused) as error:
             if error.code is ErrorCode.REPOSITORY_DAMAGED:
                 raise
-            return self._reject(to_commit_error(error, commit=error.subject or self._request.tip))
+            return self._reject(to_commit_error(error, commit=get_object_id(error, default=self._request.tip)))
         return self._build_verdict(ACCEPTED)
 
     def _start(self) -> None:
@@ -203,9 +201,12 @@ class _RangeVerification:
         """
         try:
             return self._policies.get(commit)
-        except Refused:
+        except Refused as error:
             self._effects_allowed = False
-            raise
+            if error.code is not ErrorCode.POLICY_INVALID:
+                raise
+            error.hint = "commit a valid trust policy, and pin that commit as spec.trust.root"
+            raise to_commit_error(error, commit=commit) from error
 
     @property
     def _is_pin_new(self) -> bool:

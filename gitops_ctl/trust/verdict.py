@@ -1,8 +1,10 @@
 """The results of verifying a commit: its principals and rule decisions, or its rejection."""
 
+import re
 from dataclasses import dataclass, field
 from datetime import datetime
 
+from gitops_ctl.api.patterns import COMMIT
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.trust.changes.classify import ClassifiedChange
@@ -101,7 +103,14 @@ class RejectionDetails:
 
 
 def to_commit_error(error: GitopsError, *, commit: str, details: RejectionDetails | None = None) -> CommitRefused:
-    """Convert an error into a verdict on a commit."""
+    """Convert an error into a verdict on a commit. The position in an invalid policy moves into the message."""
     # TREE_LIMIT is a transport error code and not a valid verdict.
     code = ErrorCode.OBJECT_TOO_LARGE if error.code is ErrorCode.TREE_LIMIT else error.code
-    return CommitRefused(error.message, code=code, commit=commit, hint=error.hint, details=details)
+    has_position = code is ErrorCode.POLICY_INVALID and error.subject not in error.message
+    message = f"{error.subject}: {error.message}" if has_position else error.message
+    return CommitRefused(message, code=code, commit=commit, hint=error.hint, details=details)
+
+
+def get_object_id(error: GitopsError, *, default: str) -> str:
+    """Return the Git object that an error is about. The subject of an error may be a file instead."""
+    return error.subject if re.fullmatch(COMMIT, error.subject) else default

@@ -11,7 +11,7 @@ from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.recovery.declaration import MAX_SKIPPED, Recovery, find_recovery, read_recovery
 from gitops_ctl.trust.recovery.history import add_recovery, get_stored
-from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit, to_commit_error
+from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit, get_object_id, to_commit_error
 from gitops_ctl.trust.verify.adoption import require_inspection
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
@@ -135,7 +135,7 @@ def load_step(graph: MergeGraph, commit: str, *, first_parent: str) -> MainlineS
     except (NotFound, Refused) as error:
         if error.code is ErrorCode.REPOSITORY_DAMAGED:
             raise
-        raise to_commit_error(error, commit=error.subject or commit) from error
+        raise to_commit_error(error, commit=get_object_id(error, default=commit)) from error
 
 
 def require_personal_signature(recovery: Recovery, *, verifier: CommitVerifier, step: MainlineStep) -> str:

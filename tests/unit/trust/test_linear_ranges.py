@@ -5,6 +5,7 @@ Merges, consents and policy changes are tested in other files.
 
 import pytest
 
+from gitops_ctl.trust.chain import Root
 from tests.support.trust.scenario import POLICY_PATH, URL, Team, TrustScenario, config_map
 
 A = "clusters/a.yaml"
@@ -130,3 +131,15 @@ def test_a_root_whose_policy_has_another_digest_is_rejected(scenario: TrustScena
     verdict = scenario.verify()
     assert verdict.verdict == "PolicyInvalid"
     assert verdict.accepted is None
+
+
+@pytest.mark.parametrize(
+    "policy", [None, "rules: [", "kind: TrustPolicy\nrules: [{verbs: [edit]}]\n"], ids=["missing", "syntax", "schema"]
+)
+def test_an_invalid_policy_at_the_root_names_the_root_and_the_file(scenario: TrustScenario, policy: str | None) -> None:
+    root = scenario.repo.commit({POLICY_PATH: policy}) if policy else scenario.repo.commit(delete=[POLICY_PATH])
+    scenario.root = Root(root, scenario.root.policy_digest)
+    scenario.repo.commit({A: config_map("a")})
+    verdict = scenario.verify()
+    assert (verdict.verdict, verdict.refused.commit, verdict.effects_allowed) == ("PolicyInvalid", root, False)
+    assert POLICY_PATH in verdict.message
