@@ -103,6 +103,7 @@ class ErrorCode(enum.Enum):
     CLUSTER_UNREACHABLE = ErrorSpec(2012, "cluster-unreachable", "ClusterUnreachable", "make the API server reachable, or correct the kubeconfig")
     CRD_OUTDATED = ErrorSpec(2013, "crd-outdated", "CrdOutdated", "apply the CustomResourceDefinitions of this release")
     GONE = ErrorSpec(2014, "version-expired", "Unavailable", "no action needed: the objects are listed again")
+    STATUS_REFUSED = ErrorSpec(2015, "status-refused", "StatusRefused", "apply the CustomResourceDefinitions of this release, or correct the admission policy that the message names")
 
     # 21xx: sync
     OWNED_ELSEWHERE = ErrorSpec(2101, "owned-elsewhere", "OwnedElsewhere", "remove the object from the other Sync first")

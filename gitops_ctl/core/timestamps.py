@@ -25,3 +25,8 @@ def from_rfc3339(text: str) -> datetime:
         return timestamp if timestamp.tzinfo is UTC else timestamp.astimezone(UTC)
     except OverflowError:
         raise ValueError(f"the year of {text!r} is out of range in UTC") from None
+
+
+def format_micro_time(timestamp: datetime) -> str:
+    """Format a UTC time as a MicroTime, which needs exactly six fractional digits."""
+    return timestamp.strftime("%Y-%m-%dT%H:%M:%S.%fZ")

@@ -10,10 +10,8 @@ import random
 from collections import Counter
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Sequence
 from dataclasses import dataclass
-from functools import lru_cache
 from types import TracebackType
 from typing import Any, Final, Generic, Literal, Self, TypeVar
-from urllib.parse import urlencode
 
 import aiohttp
 import msgspec
@@ -24,7 +22,20 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_objec
 from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.errors import Gone, KindNotServed, ServerRefused, classify_response
-from gitops_ctl.kube.request import CONCURRENCY, JSON, ApiRequest, HttpTransport, RequestLimits, translate_client_error
+from gitops_ctl.kube.refused_status import StatusWriteGuard, is_own_status_write
+from gitops_ctl.kube.request import (
+    APPLY,
+    CONCURRENCY,
+    JSON,
+    JSON_PATCH,
+    MERGE_PATCH,
+    ApiRequest,
+    HttpTransport,
+    RequestLimits,
+    build_query,
+    build_write_query,
+    translate_client_error,
+)
 from gitops_ctl.kube.watch_lines import LineSplitter, ProtocolFailed
 
 PAGE_SIZE: Final = 500
@@ -34,10 +45,6 @@ LIST_LIMIT_BYTES: Final = 64 * 1024 * 1024
 IDLE_S: Final = 75.0
 """Bookmarks arrive every 60 s, so a watch that is silent for longer is half-open."""
 
-
-_APPLY: Final = "application/apply-patch+yaml"
-_JSON_PATCH: Final = "application/json-patch+json"
-_MERGE_PATCH: Final = "application/merge-patch+json"
 
 T = TypeVar("T")
 EventType = Literal["ADDED", "MODIFIED", "DELETED", "BOOKMARK"]
@@ -103,6 +110,7 @@ class KubeClient:
     ) -> None:
         """`component` appears in the user agent for audit logs. `require_leader` can veto each write attempt."""
         self._config = config
+        self._status_guard = StatusWriteGuard()
         self._transport = HttpTransport(
             config,
             component=component,
@@ -183,7 +191,7 @@ class KubeClient:
         """
         token = ""
         while True:
-            query = _build_query(
+            query = build_query(
                 limit=str(limit) if limit else "",
                 labelSelector=label_selector or "",
                 fieldSelector=field_selector or "",
@@ -267,7 +275,7 @@ class KubeClient:
             StreamBroken: the connection was lost; resume from the last version.
             TransientError: the server is unreachable, overloaded or failing.
         """
-        query = _build_query(
+        query = build_query(
             watch="true",
             allowWatchBookmarks="true",
             resourceVersion=resource_version,
@@ -320,7 +328,7 @@ class KubeClient:
             ReplyLost: the object may have been created.
         """
         verb = "dry-run" if dry_run else "create"
-        query = _build_write_query(manager, dry_run=dry_run)
+        query = build_write_query(manager, dry_run=dry_run)
         request = ApiRequest(verb, "POST", path, query, _encode_body(body), account=account, idempotent=dry_run)
         return self._decode(await self._transport.perform(request))
 
@@ -342,10 +350,10 @@ class KubeClient:
             ServerRefused: the content is invalid; see `fields` and `immutable_fields`.
         """
         target = f"{path}/{subresource}" if subresource else path
-        query = _build_write_query(manager, force=force, dry_run=dry_run)
+        query = build_write_query(manager, force=force, dry_run=dry_run)
         verb = "dry-run" if dry_run else "apply"
-        request = ApiRequest(verb, "PATCH", target, query, escape_for_yaml(_encode_body(body)), _APPLY, account=account)
-        return self._decode(await self._transport.perform(request))
+        request = ApiRequest(verb, "PATCH", target, query, escape_for_yaml(_encode_body(body)), APPLY, account=account)
+        return await self._write(request, manager)
 
     async def patch_json(
         self,
@@ -363,7 +371,7 @@ class KubeClient:
             Conflict: a `test` operation failed.
         """
         try:
-            return await self._patch(path, _encode(ops), _JSON_PATCH, (manager, dry_run, account, subresource))
+            return await self._patch(path, _encode(ops), JSON_PATCH, (manager, dry_run, account, subresource))
         except ServerRefused as error:
             if error.status == 422 and not error.fields:  # a failed `test`; a validation error would name its field
                 raise Conflict(error.message, subject=error.subject) from error
@@ -380,18 +388,16 @@ class KubeClient:
         subresource: str = "",
     ) -> JsonObject:
         """Apply a JSON merge patch: null removes a field, and lists are replaced."""
-        return await self._patch(path, _encode_body(body), _MERGE_PATCH, (manager, dry_run, account, subresource))
+        return await self._patch(path, _encode_body(body), MERGE_PATCH, (manager, dry_run, account, subresource))
 
     async def _patch(
         self, path: str, body: bytes, content_type: str, options: tuple[str, bool, str | None, str]
     ) -> JsonObject:
         manager, dry_run, account, subresource = options
         target = f"{path}/{subresource}" if subresource else path
-        query = _build_write_query(manager, dry_run=dry_run)
+        query = build_write_query(manager, dry_run=dry_run)
         verb = "dry-run" if dry_run else "patch"
-        return self._decode(
-            await self._transport.perform(ApiRequest(verb, "PATCH", target, query, body, content_type, account=account))
-        )
+        return await self._write(ApiRequest(verb, "PATCH", target, query, body, content_type, account=account), manager)
 
     async def replace(
         self,
@@ -410,10 +416,13 @@ class KubeClient:
         """
         target = f"{path}/{subresource}" if subresource else path
         verb = "dry-run" if dry_run else "update"
-        query = _build_write_query(manager, dry_run=dry_run)
-        return self._decode(
-            await self._transport.perform(ApiRequest(verb, "PUT", target, query, _encode_body(body), account=account))
-        )
+        query = build_write_query(manager, dry_run=dry_run)
+        return await self._write(ApiRequest(verb, "PUT", target, query, _encode_body(body), account=account), manager)
+
+    async def _write(self, request: ApiRequest, manager: str) -> JsonObject:
+        if manager and is_own_status_write(request):
+            return self._decode(await self._status_guard.perform(self._transport, request, manager=manager))
+        return self._decode(await self._transport.perform(request))
 
     async def delete(  # noqa: PLR0913  each is a parameter of the request
         self,
@@ -462,21 +471,6 @@ class KubeClient:
 
 def _encode_body(body: bytes | JsonObject) -> bytes:
     return body if isinstance(body, bytes) else _encode(body)
-
-
-def _build_query(**params: str) -> str:
-    given = {name: value for name, value in params.items() if value}
-    return f"?{urlencode(given)}" if given else ""
-
-
-@lru_cache(maxsize=256)
-def _build_write_query(manager: str, *, force: bool = False, dry_run: bool = False) -> str:
-    return _build_query(
-        fieldManager=manager,
-        force="true" if force else "",
-        dryRun="All" if dry_run else "",
-        fieldValidation="Strict",
-    )
 
 
 def _get_typed_items(obj: JsonObject) -> Sequence[JsonObject]:

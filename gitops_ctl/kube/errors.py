@@ -150,6 +150,12 @@ class ServerRefused(Refused):
         self.dropped_version = dropped_version
 
 
+class StatusRefused(ServerRefused):
+    """The server rejected the status of one of our kinds. It is retried, because the next status may differ."""
+
+    code = ErrorCode.STATUS_REFUSED
+
+
 def classify_response(
     status: int, body: bytes, *, subject: str = "", retry_after_s: float | None = None
 ) -> GitopsError:

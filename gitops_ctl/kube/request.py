@@ -12,8 +12,10 @@ from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from functools import lru_cache
 from types import TracebackType
 from typing import Final, Self
+from urllib.parse import urlencode
 
 import aiohttp
 from yarl import URL
@@ -33,6 +35,9 @@ ATTEMPTS: Final = 5
 FIRST_DELAY_S: Final = 0.5
 DELAY_CAP_S: Final = 10.0
 JSON: Final = "application/json"
+APPLY: Final = "application/apply-patch+yaml"
+JSON_PATCH: Final = "application/json-patch+json"
+MERGE_PATCH: Final = "application/merge-patch+json"
 
 _ACCOUNT = re.compile(r"system:serviceaccount:[a-z0-9.-]+:[a-z0-9.-]+")
 
@@ -67,6 +72,23 @@ class RequestLimits:
     timeout_s: float = REQUEST_S
     connect_s: float = CONNECT_S
     concurrency: int = CONCURRENCY
+
+
+def build_query(**params: str) -> str:
+    """Return a query string with the parameters that are not empty."""
+    given = {name: value for name, value in params.items() if value}
+    return f"?{urlencode(given)}" if given else ""
+
+
+@lru_cache(maxsize=256)
+def build_write_query(manager: str, *, force: bool = False, dry_run: bool = False) -> str:
+    """Return the query string of a write. Unknown fields are an error."""
+    return build_query(
+        fieldManager=manager,
+        force="true" if force else "",
+        dryRun="All" if dry_run else "",
+        fieldValidation="Strict",
+    )
 
 
 def retry_delay(attempt: int, *, retry_after_s: float | None, jitter: float) -> float:

@@ -16,7 +16,8 @@ from typing import Final
 from gitops_ctl.api.names import GROUP
 from gitops_ctl.core.ids import NamespacedName, get_resource_version
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
-from gitops_ctl.kube.runtime.leader_election import LeaseTiming, format_micro_time
+from gitops_ctl.core.timestamps import format_micro_time
+from gitops_ctl.kube.runtime.leader_election import LeaseTiming
 
 FLEET_LEASE: Final = "gitops-ctl-fleet"
 

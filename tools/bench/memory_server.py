@@ -23,7 +23,7 @@ from aiohttp import web
 from gitops_ctl.api.kinds import ALL_KINDS
 from gitops_ctl.api.names import SYSTEM_NAMESPACE
 from gitops_ctl.api.schemas.crd import build_crd
-from gitops_ctl.core.timestamps import from_rfc3339, to_rfc3339
+from gitops_ctl.core.timestamps import format_micro_time, from_rfc3339, to_rfc3339
 from gitops_ctl.fleet import names
 from gitops_ctl.fleet.device import decode_device
 from gitops_ctl.fleet.health import conditions_hash
@@ -31,7 +31,6 @@ from gitops_ctl.fleet.identity import canonical_identity, device_identity_hash, 
 from gitops_ctl.fleet.policy.evaluate import parse_policy
 from gitops_ctl.fleet.projection import Projection, projected_labels
 from gitops_ctl.fleet.worker_revision import worker_revision
-from gitops_ctl.kube.runtime.leader_election import format_micro_time
 from gitops_ctl.managed_topology.admission_check import build_probes
 from tests.doubles.apiserver import FakeApiServer
 from tests.doubles.apiserver.api import ApiServer

@@ -26,6 +26,10 @@ rules:
   - apiGroups: [ichor.maesh.dev]
     resources: [talosclusters/status, talosmachines/status, talosoperations/status]
     verbs: [patch]
+  # To report a status that the server refused.
+  - apiGroups: [events.k8s.io]
+    resources: [events]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -5,9 +5,9 @@ four ways:
 
 - It returns None: nothing to do until the next change.
 - It returns a number of seconds: requeue after that delay.
-- It raises. Transient errors and conflicts are retried with backoff. Blocked keys are retried slowly, because a watch
-  usually enqueues them earlier. Terminal errors wait for the object or its revision to change. Unexpected exceptions
-  are logged with a traceback and retried slowly.
+- It raises. Transient errors, conflicts and refused statuses are retried with backoff. Blocked keys are retried slowly,
+  because a watch usually enqueues them earlier. Terminal errors wait for the object or its revision to change.
+  Unexpected exceptions are logged with a traceback and retried slowly.
 - It is cancelled, which happens only after the drain deadline.
 """
 
@@ -22,6 +22,7 @@ import structlog
 
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, TerminalError, TransientError
 from gitops_ctl.core.redact import redact_text
+from gitops_ctl.kube.errors import StatusRefused
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.informer import Informer, run_informers
 
@@ -29,6 +30,8 @@ K = TypeVar("K", bound=Hashable)
 Reconcile = Callable[[K], Awaitable[float | None]]
 ONE_PER_KEY: Final = sys.maxsize
 """Worker count that gives every key its own task. For controllers with few keys and long reconciles."""
+
+REFUSED_STATUS_RETRY_S: Final = 5.0
 
 log = structlog.get_logger(__name__)
 
@@ -158,6 +161,9 @@ class Controller(Generic[K]):
             case BlockedError():
                 self._count("blocked")
                 self.queue.add_after(key, self._intervals.blocked_s)
+            case StatusRefused():
+                self._count("blocked")
+                self.queue.fail(key, at_least_s=REFUSED_STATUS_RETRY_S)
             case TerminalError():
                 self._count("terminal")
                 self.queue.forget(key)

@@ -9,31 +9,28 @@ import asyncio
 from collections import Counter, OrderedDict, deque
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Final, Literal
+from typing import Final
 
 import structlog
 
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.clock import Clock
-from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, get_str
-from gitops_ctl.core.redact import redact_text
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.runtime.leader_election import format_micro_time
+from gitops_ctl.kube.event_body import NOTE_LIMIT, EventKind, EventText, build_event, get_events_path
 from gitops_ctl.kube.runtime.workqueue import TokenBucket
 
+__all__ = ["CONTROLLER", "NOTE_LIMIT", "Emit", "EventKind", "EventRecorder", "discard_event"]
+
 CONTROLLER: Final = "gitops-ctl.dev/manager"
-NOTE_LIMIT: Final = 1000
-NOTE_LIMIT_BYTES: Final = 1024
-WORD_LIMIT_BYTES: Final = 128
 REPEAT_S: Final = 60.0
 SERIES_S: Final = 360.0
 MAX_TRACKED: Final = 1000
 RATE: Final = 5.0
 BURST: Final = 20.0
 
-EventKind = Literal["Normal", "Warning"]
 Emit = Callable[[JsonObject, EventKind, str, str], None]
 """Emits an Event, given the object, the type, the reason and the note."""
 _Key = tuple[str, str, str, str]
@@ -126,9 +123,8 @@ class EventRecorder:
         if not self._bucket.take(now_s=now_s) or len(self._pending) >= MAX_TRACKED:
             self.counts["dropped"] += 1
             return
-        body = self._build_event(regarding, (type, reason, action, note), dict(annotations or {}))
-        namespace, name = get_str(body, "metadata", "namespace"), get_str(body, "metadata", "name")
-        path = f"/apis/events.k8s.io/v1/namespaces/{namespace}/events"
+        body = self._build_event(regarding, EventText(type, reason, action, note, annotations or {}))
+        path, name = get_events_path(body), get_str(body, "metadata", "name")
         self._track(key, _Series(f"{path}/{name}", now_s, now_s, 1))
         self.counts["emitted"] += 1
         self._enqueue(_CreateEvent(path, body))
@@ -184,43 +180,13 @@ class EventRecorder:
         self._pending.append(item)
         self._ready.set()
 
-    def _build_event(
-        self, regarding: JsonObject, parts: tuple[EventKind, str, str, str], annotations: dict[str, str]
-    ) -> JsonObject:
-        kind, reason, action, note = parts
+    def _build_event(self, regarding: JsonObject, text: EventText) -> JsonObject:
         now = self._clock.wall()
         self._number += 1
         suffix = f"{int(now.timestamp() * 1_000_000):x}{self._suffix}{self._number:x}"
-        name = f"{get_str(regarding, 'metadata', 'name')[: 252 - len(suffix)].rstrip('-.')}.{suffix}"
-        namespace = get_str(regarding, "metadata", "namespace")
-        return {
-            "apiVersion": "events.k8s.io/v1",
-            "kind": "Event",
-            "metadata": {"name": name, "namespace": namespace or "default", "annotations": annotations},
-            "eventTime": format_micro_time(now),
-            "reportingController": self._controller,
-            "reportingInstance": _truncate_bytes(self._instance, limit_bytes=WORD_LIMIT_BYTES),
-            "type": kind,
-            "reason": _truncate_bytes(reason, limit_bytes=WORD_LIMIT_BYTES),
-            "action": _truncate_bytes(action, limit_bytes=WORD_LIMIT_BYTES),
-            "note": _truncate_bytes(truncate(redact_text(note), limit=NOTE_LIMIT), limit_bytes=NOTE_LIMIT_BYTES),
-            "regarding": {
-                "apiVersion": get_str(regarding, "apiVersion"),
-                "kind": get_str(regarding, "kind"),
-                "namespace": namespace,
-                "name": get_str(regarding, "metadata", "name"),
-                "uid": get_str(regarding, "metadata", "uid"),
-                "resourceVersion": get_str(regarding, "metadata", "resourceVersion"),
-            },
-        }
-
-
-def _truncate_bytes(text: str, *, limit_bytes: int) -> str:
-    """Truncate to the server's limit, which counts bytes and includes the ellipsis."""
-    data = text.encode(errors="replace")
-    if len(data) <= limit_bytes:
-        return data.decode()
-    return data[: limit_bytes - len("…".encode())].decode(errors="ignore") + "…"
+        return build_event(
+            regarding, text, suffix=suffix, controller=self._controller, instance=self._instance, now=now
+        )
 
 
 def _object_key(regarding: JsonObject) -> str:

@@ -15,7 +15,6 @@ import math
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime
 from typing import Final
 
 import structlog
@@ -23,10 +22,10 @@ import structlog
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.request import RequestLimits
 
-MICRO_TIME: Final = "%Y-%m-%dT%H:%M:%S.%fZ"
 _SHARED_RETRIES: Final = 5
 
 log = structlog.get_logger(__name__)
@@ -295,8 +294,3 @@ class LeaderElector:
         log.warning("leadership ended", lease=self._name, why=reason)
         self.leading.clear()
         self.lost.set()
-
-
-def format_micro_time(timestamp: datetime) -> str:
-    """Format a UTC time as a MicroTime, which needs exactly six fractional digits."""
-    return timestamp.strftime(MICRO_TIME)

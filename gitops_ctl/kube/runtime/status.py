@@ -4,17 +4,14 @@ The comparison ignores timestamps: fields whose name ends in `Time` and whose va
 """
 
 from collections.abc import Collection, Mapping
-from typing import Final
 
 from gitops_ctl.core.canonical import canonical_json
-from gitops_ctl.core.errors import InternalError, NotFound
+from gitops_ctl.core.errors import NotFound
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
 from gitops_ctl.core.timestamps import from_rfc3339
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.kube.resources import Resource
-
-STATUS_LIMIT_BYTES: Final = 512 * 1024
 
 
 def build_status_patch(old: JsonObject, new: JsonObject, *, foreign: Collection[str] = ()) -> JsonObject | None:
@@ -48,6 +45,7 @@ async def write_status(
     Raises:
         FieldConflict: another writer owns a field. The apply is never forced.
         ObjectReplaced: the object was deleted and recreated.
+        StatusRefused: the server does not accept this status.
         InternalError: the status exceeds 512 KiB, which means that a list in it is unbounded.
     """
     body = _build_body(resource, object, status, foreign=foreign)
@@ -66,7 +64,7 @@ async def swap_status(
 
     Raises:
         Conflict: the object changed since it was read.
-        FieldConflict, ObjectReplaced, InternalError: as for `write_status`.
+        FieldConflict, ObjectReplaced, StatusRefused, InternalError: as for `write_status`.
     """
     body = _build_body(resource, object, status, version=get_str(object, "metadata", "resourceVersion"))
     return await _apply(client, resource, body, manager=manager) if body is not None else None
@@ -92,8 +90,6 @@ def _build_body(
 async def _apply(client: KubeClient, resource: Resource, obj: JsonObject, *, manager: str) -> JsonObject | None:
     body = canonical_json(obj)
     namespace, name = get_str(obj, "metadata", "namespace"), get_str(obj, "metadata", "name")
-    if len(body) > STATUS_LIMIT_BYTES:
-        raise InternalError(f"a status of {len(body)} bytes is over the limit of {STATUS_LIMIT_BYTES}", subject=name)
     try:
         return await client.apply(resource.path(namespace, name), body, manager=manager, subresource="status")
     except KindNotServed:

@@ -32,6 +32,7 @@ def build_worker_objects(namespace: str) -> tuple[JsonObject, ...]:
     in_namespace = [
         {"apiGroups": [ICHOR_GROUP], "resources": list(_KINDS), "verbs": ["get", "list", "watch"]},
         {"apiGroups": [ICHOR_GROUP], "resources": [f"{kind}/status" for kind in _KINDS], "verbs": ["patch"]},
+        {"apiGroups": ["events.k8s.io"], "resources": ["events"], "verbs": ["create"]},
     ]
     cluster_wide = [
         {"apiGroups": [""], "resources": ["namespaces"], "resourceNames": ["kube-system"], "verbs": ["get"]}

@@ -15,15 +15,10 @@ from gitops_ctl.api.names import CISCO_GROUP
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import Conflict, GitopsError, NotFound
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_int, get_object, get_str
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.resources import LEASE
-from gitops_ctl.kube.runtime.leader_election import (
-    LeaseStep,
-    ObservedLease,
-    format_micro_time,
-    observe_lease,
-    plan_lease_step,
-)
+from gitops_ctl.kube.runtime.leader_election import LeaseStep, ObservedLease, observe_lease, plan_lease_step
 
 _MARGIN_S: Final = 5.0
 

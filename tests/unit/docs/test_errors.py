@@ -34,6 +34,7 @@ READY = {  # without Succeeded
 }
 OURS = {
     *("Unavailable", "Blocked", "Forbidden", "NotFound", "Conflict", "LeadershipLost", "CrdOutdated"),
+    "StatusRefused",
     *("Fighting", "HiddenInGit", "SwitchInProgress", "KueueVersionUnsupported"),
     *("PhysicalIdentityInvalid", "FleetPolicyInvalid", "LedgerInvalid", "LedgerIdentityInvalid"),
     *("RotationPending", "WorkerQuarantined", "HandoffRejected", "HandoffBlocked"),

@@ -12,7 +12,7 @@ from typing import Final
 from gitops_ctl.core.conditions import is_true
 from gitops_ctl.core.errors import BlockedError, Conflict
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_object, get_str
-from gitops_ctl.core.timestamps import to_rfc3339
+from gitops_ctl.core.timestamps import format_micro_time, to_rfc3339
 from gitops_ctl.device.worker.device_context import DeviceContext, NetworkWorkerDependencies
 from gitops_ctl.device.worker.mutation_lease import NO_REQUEST, find_lease, get_seconds_left, patch_lease, release_lease
 from gitops_ctl.fleet import names
@@ -20,7 +20,6 @@ from gitops_ctl.fleet.apps import HOLDER_APP
 from gitops_ctl.fleet.device import Device, LeaseRef, MaintenanceSession, OperationRef, decode_device
 from gitops_ctl.fleet.json_fields import get_str_map, get_time
 from gitops_ctl.fleet.upgrade import Upgrade, upgrade_path
-from gitops_ctl.kube.runtime.leader_election import format_micro_time
 
 DURATION_S: Final = 24 * 3600
 """The duration of the Lease. It is renewed after a third of this time."""

@@ -2,12 +2,12 @@
 
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_object, get_str
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.device.apps.model import Step, StepOutcome, StepRecord, Workload
 from gitops_ctl.device.worker.mutation_lease import find_lease, get_seconds_left, patch_lease, release_lease
 from gitops_ctl.fleet.apps import HOLDER_APP, is_app_name
 from gitops_ctl.fleet.json_fields import get_time
 from gitops_ctl.kube.client import KubeClient
-from gitops_ctl.kube.runtime.leader_election import format_micro_time
 
 _MARGIN_S = 60
 """The hold outlasts the step's timeout, so that a slow reply or clock does not end it early."""

@@ -14,6 +14,7 @@ from gitops_ctl.core.errors import GitopsError, NotFound
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.core.periodic import PeriodicTask
+from gitops_ctl.core.timestamps import format_micro_time
 from gitops_ctl.device.apps.inventory import read_inventory
 from gitops_ctl.device.operational import queries
 from gitops_ctl.device.worker.credentials import DeviceCredentials
@@ -38,7 +39,6 @@ from gitops_ctl.fleet.device import Device
 from gitops_ctl.kube.resources import DEVICE
 from gitops_ctl.kube.runtime.cache import CacheChange
 from gitops_ctl.kube.runtime.informer import Informer, InformerTiming, run_informers
-from gitops_ctl.kube.runtime.leader_election import format_micro_time
 
 LEASES: Final = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases"
 LEASE_DURATION_S: Final = 40

@@ -8,6 +8,7 @@ import pytest
 
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.errors import BlockedError, Conflict, GitopsError, InternalError, RateLimited, Refused, Unavailable
+from gitops_ctl.kube.errors import StatusRefused
 from gitops_ctl.kube.runtime.async_queue import AsyncQueue, QueueClosed
 from gitops_ctl.kube.runtime.controller import Controller, RetryIntervals
 from gitops_ctl.kube.runtime.workqueue import Lane, WorkQueue
@@ -46,6 +47,7 @@ async def running(
         (Conflict("x"), 0.5),
         (BlockedError("x"), 300),
         (Refused("x"), None),
+        (StatusRefused("x", status=422), 5),
         (InternalError("x"), 30),
         (ValueError("a bug"), 30),
     ],

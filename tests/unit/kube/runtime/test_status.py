@@ -127,7 +127,7 @@ async def test_the_status_of_an_object_that_was_made_anew_is_not_overwritten(
 async def test_a_status_over_half_a_megabyte_is_our_bug_and_is_not_sent(server: KubeServer, client: KubeClient) -> None:
     with pytest.raises(InternalError):
         await write_status(client, SYNCS, an_object({}), {"x": "y" * 600_000}, manager="m")
-    assert server.requests == []
+    assert [seen.method for seen in server.requests] == ["GET"]
 
 
 async def test_a_swap_names_the_version_that_was_read_and_gives_what_is_stored(
