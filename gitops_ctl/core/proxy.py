@@ -1,4 +1,4 @@
-"""Choose the HTTP proxy for a server from `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of kubectl."""
+"""Choose the proxy for a server from the environment. For HTTP and HTTPS, the rules are those of kubectl."""
 
 import base64
 import ipaddress
@@ -12,17 +12,20 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import BlockedError, Unavailable
 
 ALWAYS_DIRECT: Final = ("localhost", "127.0.0.0/8", "::1")
-_DEFAULT_PORT: Final = 80
+_DEFAULT_PORTS: Final = {"http": 80, "socks5": 1080, "socks5h": 1080}
+_VARIABLES: Final = {"http": ("HTTP_PROXY",), "https": ("HTTPS_PROXY",), "ssh": ("ALL_PROXY", "HTTPS_PROXY")}
+"""By the server's scheme; the first that is set counts. Many HTTP proxies refuse port 22, so SSH can have its own."""
 
 
 @dataclass(frozen=True, slots=True)
 class Proxy:
-    """An HTTP proxy. Its `str` and `repr` show no login."""
+    """An HTTP or SOCKS5 proxy. Its `str` and `repr` show no login."""
 
     host: str
     port: int
     username: str = field(default="", repr=False)
     password: str = field(default="", repr=False)
+    is_socks: bool = False
 
     def __str__(self) -> str:
         return f"[{self.host}]:{self.port}" if ":" in self.host else f"{self.host}:{self.port}"
@@ -31,7 +34,7 @@ class Proxy:
     def url(self) -> str:
         """The URL with the login, which is a secret."""
         login = f"{quote(self.username, safe='')}:{quote(self.password, safe='')}@" if self.username else ""
-        return f"http://{login}{self}"
+        return f"{'socks5' if self.is_socks else 'http'}://{login}{self}"
 
     @property
     def headers(self) -> dict[str, str]:
@@ -45,21 +48,26 @@ def get_variable(environment: Mapping[str, str], name: str) -> str:
     return environment.get(name.upper()) or environment.get(name.lower(), "")
 
 
-def find_proxy(scheme: str, host: str, port: int, *, environment: Mapping[str, str]) -> Proxy | None:
+def find_proxy(
+    scheme: str, host: str, port: int, *, environment: Mapping[str, str], allow_socks: bool = False
+) -> Proxy | None:
     """Return the proxy for a server, or None for a direct connection.
 
     Raises:
-        BlockedError: PROXY_INVALID, the variable that applies is not the URL of an HTTP proxy.
+        BlockedError: PROXY_INVALID, the variable that applies is not the URL of a proxy that the caller can use.
     """
-    name = f"{scheme.upper()}_PROXY"
-    text = get_variable(environment, name) if scheme in ("http", "https") else ""
-    if not text or bypasses_proxy(host, port, no_proxy=get_variable(environment, "NO_PROXY")):
+    name = next((name for name in _VARIABLES.get(scheme, ()) if get_variable(environment, name)), None)
+    if name is None or bypasses_proxy(host, port, no_proxy=get_variable(environment, "NO_PROXY")):
         return None
-    return parse_proxy(text, source=name)
+    proxy = parse_proxy(get_variable(environment, name), source=name)
+    if proxy.is_socks and not allow_socks:
+        hint = "use an HTTP proxy here and name the SOCKS proxy in ALL_PROXY, or add the server to NO_PROXY"
+        raise BlockedError("only Git can use a SOCKS proxy", code=ErrorCode.PROXY_INVALID, subject=name, hint=hint)
+    return proxy
 
 
 def parse_proxy(text: str, *, source: str = "") -> Proxy:
-    """Parse `[http://][user:password@]host[:port]`. `source` names the text in the error, which never quotes it.
+    """Parse `[scheme://][user:password@]host[:port]`. `source` names the text in the error, which never quotes it.
 
     Raises:
         BlockedError: PROXY_INVALID.
@@ -68,11 +76,12 @@ def parse_proxy(text: str, *, source: str = "") -> Proxy:
         url = urlsplit(text if "://" in text else f"http://{text}")
         # A path, query or fragment is usually the rest of a password that was not percent-encoded.
         has_rest = url.path.strip("/") or url.query or url.fragment
-        if url.scheme == "http" and url.hostname and not has_rest and " " not in url.hostname:
+        if url.scheme in _DEFAULT_PORTS and url.hostname and not has_rest and " " not in url.hostname:
             url.hostname.encode("idna")
             login = unquote(url.username or ""), unquote(url.password or "")
-            return Proxy(url.hostname, url.port or _DEFAULT_PORT, *login)
-    raise BlockedError("the value is not the URL of an HTTP proxy", code=ErrorCode.PROXY_INVALID, subject=source)
+            return Proxy(url.hostname, url.port or _DEFAULT_PORTS[url.scheme], *login, is_socks=url.scheme != "http")
+    message = "the value is not the URL of an HTTP or SOCKS5 proxy"
+    raise BlockedError(message, code=ErrorCode.PROXY_INVALID, subject=source)
 
 
 def bypasses_proxy(host: str, port: int | None, *, no_proxy: str) -> bool:

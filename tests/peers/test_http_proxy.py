@@ -1,4 +1,4 @@
-"""Git, forge and chart requests through a real HTTP proxy that requires a login. Only the proxy can resolve the server."""
+"""Git, forge and chart requests through proxies that require a login. Only the proxy can resolve the server."""
 
 import socket
 from dataclasses import replace
@@ -20,7 +20,9 @@ from gitops_ctl.render.download import HttpsGet
 from tests.support.git.bare_remote import BareRemote
 from tests.support.git.children import error_of
 from tests.support.git.http_proxy import HOST, run_proxy
-from tests.support.git.servers import Authority, HttpsGitServer
+from tests.support.git.keys import SshKey
+from tests.support.git.servers import Authority, HttpsGitServer, SshGitServer
+from tests.support.git.socks_proxy import run_socks_proxy
 from tests.support.kube.clocks import JumpingClock
 
 pytestmark = pytest.mark.peers
@@ -37,6 +39,8 @@ def proxy(tmp_path_factory):
 @pytest.fixture(autouse=True)
 def environment(monkeypatch, proxy):
     monkeypatch.setenv("HTTPS_PROXY", proxy.url())
+    for name in ("ALL_PROXY", "all_proxy"):
+        monkeypatch.delenv(name, raising=False)
     monkeypatch.setenv("NO_PROXY", "internal.test")
 
 
@@ -69,18 +73,23 @@ async def call_forge(request: FetchRequest):
         return await http.request("GET", url, headers=headers, limits=RequestLimits(ca=request.ca))
 
 
+async def push_change(fetch: FetchRequest, tmp_path, *, base: str) -> str:
+    work = create_alternate_repository(tmp_path / "work", origin=fetch.repository)
+    with ObjectStore.open(work) as store:
+        author, at = GitIdentity("gitops-ctl", "gitops-ctl@example.net"), datetime(2026, 1, 1, tzinfo=UTC)
+        changes = {"a.yaml": b"x: 2\n"}
+        commit = commit_files(store, base=base, changes=changes, message="m\n", author=author, at=at, signer=None)
+    push = PushRequest(replace(fetch, repository=work), f"{commit}:refs/heads/{BRANCH}", None, base, ("a.yaml",))
+    await ChildTransport().push(push)
+    return commit
+
+
 async def test_fetch_push_and_forge_requests_are_tunnelled_without_showing_the_token(
     tmp_path, proxy, server, remote, fetch
 ):
     tip = (await ChildTransport().fetch(fetch)).tip
     assert tip == remote.head("main")
-    work = create_alternate_repository(tmp_path / "work", origin=fetch.repository)
-    with ObjectStore.open(work) as store:
-        author, at = GitIdentity("gitops-ctl", "gitops-ctl@example.net"), datetime(2026, 1, 1, tzinfo=UTC)
-        changes = {"a.yaml": b"x: 2\n"}
-        commit = commit_files(store, base=tip, changes=changes, message="m\n", author=author, at=at, signer=None)
-    push = PushRequest(replace(fetch, repository=work), f"{commit}:refs/heads/{BRANCH}", None, tip, ("a.yaml",))
-    await ChildTransport().push(push)
+    commit = await push_change(fetch, tmp_path, base=tip)
     assert remote.head(BRANCH) == commit
     assert commit.encode() in (await call_forge(fetch)).body
     requests = [line.split() for line in proxy.list_requests() if f":{server.port} " in line]
@@ -129,3 +138,67 @@ def test_the_download_of_a_render_is_tunnelled_once_its_address_is_allowed(monke
     response = HttpsGet(AddressRules.from_cidrs(["127.0.0.0/8"]))(url, headers, AUTHORITY.pem)
     assert remote.head("main").encode() in response.body
     assert [line.split()[:2] for line in proxy.list_requests()[before:]] == [["CONNECT", f"{HOST}:{server.port}"]]
+
+
+@pytest.fixture(scope="module")
+def socks():
+    with run_socks_proxy() as running:
+        yield running
+
+
+@pytest.fixture(params=["proxy", "socks"])
+def any_proxy(request, monkeypatch):
+    running = request.getfixturevalue(request.param)
+    monkeypatch.setenv("HTTPS_PROXY", running.url())
+    return running
+
+
+@pytest.fixture
+def ssh_fetch(tmp_path, remote):
+    host, user = (SshKey.generate(tmp_path, name=name) for name in ("host", "user"))
+    with SshGitServer(tmp_path / "sshd", host_key=host, allowed=(user,)) as server:
+        yield FetchRequest(
+            parse_url(server.url(remote.path).replace("127.0.0.1", HOST)),
+            tmp_path / "copy",
+            Ref("branch", "main"),
+            credentials=Credentials(ssh_private_key=user.path.read_text()),
+            known_hosts=server.known_hosts.replace(b"127.0.0.1", HOST.encode()),
+        )
+
+
+@pytest.mark.usefixtures("any_proxy")
+async def test_ssh_is_tunnelled_and_only_the_servers_own_pin_counts(tmp_path, remote, ssh_fetch):
+    tip = (await ChildTransport().fetch(ssh_fetch)).tip
+    assert tip == remote.head("main")
+    assert await push_change(ssh_fetch, tmp_path, base=tip) == remote.head(BRANCH)
+    name, _, key = ssh_fetch.known_hosts.decode().partition(" ")
+    for lines in (f"{name} {SshKey.generate(tmp_path, name='other').public}\n127.0.0.1 {key}", f"127.0.0.1 {key}"):
+        error = await error_of(ChildTransport().resolve(replace(ssh_fetch, known_hosts=lines.encode())))
+        assert error.code is ErrorCode.HOST_KEY_REFUSED
+
+
+@pytest.mark.usefixtures("forked_fetches")
+async def test_a_proxy_that_refuses_ssh_is_named_without_its_login(monkeypatch, any_proxy, ssh_fetch):
+    other = replace(
+        ssh_fetch,
+        url=parse_url(ssh_fetch.url.normalised.replace(HOST, "other.test")),
+        known_hosts=ssh_fetch.known_hosts.replace(HOST.encode(), b"other.test"),
+    )
+    messages = set()
+    for request, url in (
+        (ssh_fetch, any_proxy.url("")),
+        (ssh_fetch, any_proxy.url("manager:planted-wrong")),
+        (other, any_proxy.url()),
+    ):
+        monkeypatch.setenv("HTTPS_PROXY", url)
+        error = await error_of(ChildTransport().fetch(request))
+        assert (error.code, url.rpartition(":")[2] in error.message) == (ErrorCode.PROXY_FAILED, True)
+        assert "planted" not in error.message
+        messages.add(error.message)
+    assert len(messages) == 3
+
+
+@pytest.mark.usefixtures("forked_fetches")
+async def test_https_is_fetched_through_socks(monkeypatch, socks, remote, fetch):
+    monkeypatch.setenv("HTTPS_PROXY", socks.url())
+    assert (await ChildTransport().fetch(fetch)).tip == remote.head("main")

@@ -111,7 +111,7 @@ class FetchRequest:
         ca: PEM certificates that replace the system CAs, for https.
         known_hosts: in OpenSSH format; required for ssh.
         shallow_only: fetch only the tip, even if `known` is set.
-        proxy: for https. The transport sets it.
+        proxy: the transport sets it.
     """
 
     url: GitUrl

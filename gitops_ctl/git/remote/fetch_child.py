@@ -27,11 +27,12 @@ from gitops_ctl.git.remote.discovery import USER_AGENT, build_authorization, dis
 from gitops_ctl.git.remote.errors import error_from_libgit2, host_verification_error
 from gitops_ctl.git.remote.fetch import Credentials, FetchRequest, FetchResult, RemoteTip
 from gitops_ctl.git.remote.serve import serve
-from gitops_ctl.git.remote.tunnel import start_relay
+from gitops_ctl.git.remote.tunnel import RELAY_HOST, Route
 
 WINDOW_BYTES: Final = 32 * 1024 * 1024
 MAPPED_BYTES: Final = 256 * 1024 * 1024
 MILLISECONDS: Final = 1000
+SSH_PORT: Final = 22
 
 
 class StrictCallbacks(pygit2.RemoteCallbacks):
@@ -90,13 +91,13 @@ class Libgit2Download(Download):
     def __init__(self, request: FetchRequest, repository: pygit2.Repository) -> None:
         self.received_bytes = 0
         self._request = request
-        self._remote = repository.remotes.create_anonymous(request.url.normalised)
-        self._proxy = start_relay(request)
+        self._route = Route(request)
+        self._remote = repository.remotes.create_anonymous(self._route.url)
 
     def list_refs(self) -> RemoteTip:
         callbacks = StrictCallbacks(self._request)
         try:
-            heads = self._remote.list_heads(callbacks=callbacks, proxy=self._proxy)
+            heads = self._remote.list_heads(callbacks=callbacks, proxy=self._route.proxy_url)
         except (pygit2.GitError, KeyError, ValueError) as error:
             raise self._convert_error(error, callbacks) from error
         return get_tip({head.name or "": str(head.oid) for head in heads}, self._request.ref.full)
@@ -108,13 +109,14 @@ class Libgit2Download(Download):
         """Fetch a full ref name or a commit ID."""
         callbacks = StrictCallbacks(self._request, received_bytes=self.received_bytes)
         try:
-            stats = self._remote.fetch([f"+{source}:{INCOMING}"], callbacks=callbacks, depth=depth, proxy=self._proxy)
+            refspecs = [f"+{source}:{INCOMING}"]
+            stats = self._remote.fetch(refspecs, callbacks=callbacks, depth=depth, proxy=self._route.proxy_url)
         except (pygit2.GitError, KeyError, ValueError, MemoryError) as error:
             raise self._convert_error(error, callbacks) from error
         self.received_bytes += stats.received_bytes
 
     def _convert_error(self, error: Exception, callbacks: StrictCallbacks) -> GitopsError:
-        return error_from_libgit2(
+        return self._route.failure or error_from_libgit2(
             "out of memory" if isinstance(error, MemoryError) else str(error),
             url=self._request.url.display,
             has_credentials=self._request.credentials is not None,
@@ -230,7 +232,9 @@ def _build_known_hosts(request: FetchRequest) -> str:
         keys = find_pinned_keys((request.known_hosts or b"").decode(errors="replace"), host=host, port=url.port)
     except TerminalError as error:
         raise TransientError(error.message, code=ErrorCode.HOST_KEY_REFUSED, subject=url.display) from error
-    return "".join(f"{format_known_hosts_line(key, host=host, port=url.port)}\n" for key in keys)
+    # Behind a proxy, libgit2 knows only the relay. Its port is not chosen yet, and a line without one matches any.
+    host, port = (RELAY_HOST, SSH_PORT) if request.proxy else (host, url.port)
+    return "".join(f"{format_known_hosts_line(key, host=host, port=port)}\n" for key in keys)
 
 
 def _use_system_cas() -> None:

@@ -20,7 +20,7 @@ from gitops_ctl.git.remote.fetch import FetchRequest
 from gitops_ctl.git.remote.fetch_child import StrictCallbacks, configure_libgit2
 from gitops_ctl.git.remote.push import ZERO_ID, PushRequest
 from gitops_ctl.git.remote.serve import serve
-from gitops_ctl.git.remote.tunnel import start_relay
+from gitops_ctl.git.remote.tunnel import Route
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import diff_trees
 
@@ -87,15 +87,18 @@ def push(request: PushRequest) -> JsonObject:
     if request.remote.url.scheme == "https":
         check_push_redirect(request.remote)
     repository = pygit2.Repository(str(request.remote.repository))
-    remote = repository.remotes.create_anonymous(request.remote.url.normalised)
+    route = Route(request.remote)
+    remote = repository.remotes.create_anonymous(route.url)
     callbacks = _PushCallbacks(request)
     # Force the update so that a proposal branch can be rebuilt. The lease guards it.
     specs = [f"+{request.refspec}" if request.expected else request.refspec]
     try:
-        remote.push(specs, callbacks=callbacks, proxy=start_relay(request.remote))
+        remote.push(specs, callbacks=callbacks, proxy=route.proxy_url)
     except _LeaseMismatch as stop:
         return {"lost": stop.actual}
     except (pygit2.GitError, KeyError, ValueError) as error:
+        if route.failure is not None:
+            raise route.failure from error
         return _handle_failure(request, error, callbacks)
     if callbacks.rejections:
         return {"refused": _format_server_output(callbacks)}

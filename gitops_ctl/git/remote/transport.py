@@ -2,8 +2,8 @@
 
 Each child has its own session and a clean environment, and its process group is killed at the deadline. Only one fetch
 runs per repository at a time; the deadline of a waiting fetch starts when it gets the lock. A child returns one
-size-limited JSON document with a result or a 30xx error. An https server is reached through `HTTPS_PROXY`, which the
-child receives with the request.
+size-limited JSON document with a result or a 30xx error. The child receives the proxy of the environment with the
+request.
 """
 
 import asyncio
@@ -122,7 +122,8 @@ class ChildTransport:
         self, task: str, request: FetchRequest, *, extra: JsonObject | None = None, module: str = FETCH_MODULE
     ) -> JsonObject:
         url = request.url
-        request = replace(request, proxy=find_proxy(url.scheme, url.host, url.port, environment=os.environ))
+        proxy = find_proxy(url.scheme, url.host, url.port, environment=os.environ, allow_socks=True)
+        request = replace(request, proxy=proxy)
         child = await self._acquire_child(module)
         try:
             document = {"task": task, "scratch": str(child.home), "request": request.to_json(), **(extra or {})}

@@ -16,11 +16,20 @@ ENVIRONMENT = {"https_proxy": "secure.example.net:3128", "HTTP_PROXY": "http://p
         ("http", "git.example.net", Proxy("plain.example.net", 80)),
         ("https", "gitea.forge.svc", None),
         ("https", "[::1]", None),
-        ("ssh", "git.example.net", None),
+        ("ssh", "git.example.net", Proxy("secure.example.net", 3128)),
+        ("ssh", "gitea.forge.svc", None),
+        ("file", "", None),
     ],
 )
 def test_the_scheme_and_no_proxy_select_the_proxy(scheme, host, proxy):
     assert find_proxy(scheme, host, 443, environment=ENVIRONMENT) == proxy
+
+
+def test_ssh_prefers_all_proxy_which_may_be_socks():
+    environment = {**ENVIRONMENT, "all_proxy": "socks5h://bot:planted@socks.example.net"}
+    proxy = find_proxy("ssh", "git.example.net", 22, environment=environment, allow_socks=True)
+    assert proxy == parse_proxy(proxy.url) == Proxy("socks.example.net", 1080, "bot", "planted", is_socks=True)
+    assert find_proxy("https", "git.example.net", 443, environment=environment) == Proxy("secure.example.net", 3128)
 
 
 def test_the_login_survives_encoding_and_is_not_shown():
