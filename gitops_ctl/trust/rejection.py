@@ -37,10 +37,17 @@ def format_rejection(
         parts += _describe_recovery(stalled, accepted=accepted)
     parts.append(f"to fix: {error.hint}")
     if accepted and not error.is_pending and error.code is not ErrorCode.HISTORY_REWRITTEN:
-        later = stalled.length - 1 if stalled else 0
-        lost = f" and {later} later commit{'s' if later > 1 else ''}" if later else ""
+        lost = _describe_later_commits(stalled)
         parts.append(f"to drop the rejected commits{lost}: {_format_rollback_command(request, accepted)}")
     return "; ".join(parts)
+
+
+def _describe_later_commits(stalled: StalledRange | None) -> str:
+    """Name what a reset loses besides the rejected commit. Without `stalled`, that was not counted."""
+    if stalled is None:
+        return " and all later commits"
+    later = stalled.length - 1
+    return f" and {later} later commit{'s' if later > 1 else ''}" if later else ""
 
 
 def _describe_recovery(stalled: StalledRange, *, accepted: str) -> list[str]:
