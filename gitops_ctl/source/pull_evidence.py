@@ -11,6 +11,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
 
+from gitops_ctl.core.errors import GitopsError, InternalError, RateLimited
+from gitops_ctl.core.redact import redact_text
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.forge.adapter import ForgeAdapter
 from gitops_ctl.forge.model import ForgeRepository, PullRequest, PullReview
@@ -45,10 +47,10 @@ class PullEvidenceReader:
     remote: FetchRequest
 
     async def read(self, merge: str, *, request: RangeRequest) -> ReviewReading:
-        """Return the inspected evidence for a first-parent commit.
+        """Return the inspected evidence for a first-parent commit, or the evidence with a `head_error`.
 
         Raises:
-            GitopsError: the forge or the head cannot be read.
+            GitopsError: the forge cannot be read.
         """
         adapter = self.adapter
         project = await adapter.get_repository()
@@ -58,10 +60,16 @@ class PullEvidenceReader:
         reviews = await self._read_reviews(pull, project=project)
         links = await asyncio.to_thread(_read_links, self.remote.repository, merge)
         merged = MergedPull(links.parents[0], pull.head.sha, links.tree, pull.author.label)
-        async with self._open_repository(pull, links=links, root=request.root.commit) as repository:
-            inspection = await asyncio.to_thread(_inspect, repository, merged, merge=merge, request=request)
-        evidence = ReviewEvidence(merge, pull.head.sha, reviews, pull.number, inspection)
-        return ReviewReading(evidence, adapter.name, request.now)
+        evidence = ReviewEvidence(merge, pull.head.sha, reviews, pull.number)
+        try:
+            async with self._open_repository(pull, links=links, root=request.root.commit) as repository:
+                inspection = await asyncio.to_thread(_inspect, repository, merged, merge=merge, request=request)
+        except GitopsError as error:
+            # After a poll, the server has just served the branch, so the fault is with this head.
+            if not request.is_polled or isinstance(error, (InternalError, RateLimited)):
+                raise
+            return ReviewReading(replace(evidence, head_error=redact_text(error.message)), adapter.name, request.now)
+        return ReviewReading(replace(evidence, inspection=inspection), adapter.name, request.now)
 
     async def _read_reviews(self, pull: PullRequest, *, project: ForgeRepository) -> tuple[Review, ...]:
         """Return the reviews. A forge shows them as a diff against the base, so the base must be ours throughout."""

@@ -105,7 +105,7 @@ class GitSourceState:
         """Remember what a reconcile read. Return True if asking the forge again could change its verdict."""
         before, self.retained = self.retained, select_retained(self.retained, result)
         self.readings = {item.evidence.merge: item for item in result.readings}
-        self.review_failures = self.review_failures + 1 if result.failure is not None else 0
+        self.review_failures = self.review_failures + 1 if result.has_failed else 0
         self.review_error, self.has_unread_reviews = result.failure, result.is_cut_short
         return bool(result.readings) or not before.keys() <= self.retained.keys()
 

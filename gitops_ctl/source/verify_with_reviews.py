@@ -33,6 +33,12 @@ class ReviewedResult:
     is_cut_short: bool = False
     """More reviews must be read, and the limit of one reconcile is reached."""
 
+    @property
+    def has_failed(self) -> bool:
+        """True if the verdict is held up by a forge or a head that could not be read."""
+        lacks_head = any(reading.evidence.head_error for reading in self.readings)
+        return self.failure is not None or (lacks_head and self.verified.verdict.refused is not None)
+
 
 async def verify_with_reviews(
     request: RangeRequest,
@@ -73,7 +79,7 @@ async def verify_with_reviews(
             if refused.merge not in known or not _satisfies(known[refused.merge].evidence, refused):
                 return replace(result, verified=_add_forge_error(verified, error), failure=error)
             reading = known[refused.merge]
-        readings[refused.merge] = reading
+        readings[refused.merge] = reading = _keep_inspection(reading, before=known.get(refused.merge))
         request = replace(request, reviews={**request.reviews, refused.merge: reading.evidence})
 
 
@@ -95,9 +101,14 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
     }
 
 
+def _keep_inspection(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
+    """A head that was inspected in the last reconcile has not changed."""
+    return before if reading.evidence.head_error and before and before.evidence.inspection else reading
+
+
 def _satisfies(evidence: ReviewEvidence | None, refused: RefusedCommit) -> bool:
-    """A verdict that names no head needs the inspection as well."""
-    return evidence is not None and (bool(refused.head) or evidence.inspection is not None)
+    """A verdict that names no head needs the inspection as well, or the reason why there is none."""
+    return evidence is not None and bool(refused.head or evidence.inspection or evidence.head_error)
 
 
 def _add_forge_error(verified: VerificationResult, error: GitopsError) -> VerificationResult:

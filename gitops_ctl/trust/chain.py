@@ -12,7 +12,7 @@
 * A new pinned root replaces L if necessary, but only once: at the first tip polled from the server, whatever the
   verdict.
 
-* Each call verifies a limited number of commits and keeps its progress in the `VerdictCache`.
+* Each call verifies a limited number of commits, recoveries included, and keeps its progress in the `VerdictCache`.
 
 The module uses neither the clock nor the network. A call must run on the thread that owns its `ObjectStore`.
 """
@@ -27,6 +27,7 @@ from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.documents.revision_cache import DocumentCache
 from gitops_ctl.git.history import is_ancestor, list_commits_between, list_first_parents
 from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.trust.budget import BudgetExhausted, CommitBudget
 from gitops_ctl.trust.changes.fast_path import FAST_PATH_CACHE_SIZE, FastPath, FastPathCache
 from gitops_ctl.trust.lru import LruCache
 from gitops_ctl.trust.policy.cache import PolicyCache, PolicyReader
@@ -35,13 +36,14 @@ from gitops_ctl.trust.ranges import RangeRequest, RangeVerdict, RecoveryRecord, 
 from gitops_ctl.trust.recovery.declaration import Recovery
 from gitops_ctl.trust.recovery.history import RecoveryCache, follow_recoveries, get_recoveries, get_stored
 from gitops_ctl.trust.recovery.search import (
+    RecoverySearch,
+    SearchProgress,
     VerifiedRecovery,
     VerifierFactory,
     load_step,
     reject_misplaced_recovery,
     require_personal_signature,
     require_rejected_start,
-    search_recovery,
 )
 from gitops_ctl.trust.rejection import StalledRange, format_recover_command, format_rejection
 from gitops_ctl.trust.verdict import ACCEPTED, CommitRefused, get_object_id, to_commit_error
@@ -88,6 +90,7 @@ class VerdictCache:
         self.passed: LruCache[tuple[str, str], str] = LruCache(8)
         """The newest re-verified first-parent commit, by (cache key, root)."""
         self.recoveries: RecoveryCache = LruCache(8)
+        self.search = SearchProgress()
         self._merge: tuple[str, str] = ("", "")
         self._done: set[str] = set()
         self._reviews: dict[str, ReviewEvidence] = {}
@@ -105,10 +108,6 @@ class VerdictCache:
             self._merge, self._done, self._reviews = (cache_key, merge), set(), {}
         self._reviews.update(reviews)
         return self._done
-
-
-class _BudgetExhausted(Exception):
-    """The call has reached its commit limit."""
 
 
 def judge_range(store: ObjectStore, *, request: RangeRequest, cache: VerdictCache) -> RangeVerdict:
@@ -131,7 +130,7 @@ class _RangeVerification:
         self._graph = MergeGraph(store, root=request.root.commit, tip=request.tip)
         self._accepted = request.accepted
         self._ahead: tuple[str, ...] = ()
-        self._verified_count = 0
+        self._budget = CommitBudget(request.limit)
         self._remaining = 0
         self._key_set_digest: str | None = None
         self._effects_allowed = False
@@ -146,8 +145,8 @@ class _RangeVerification:
             self._start()
             self._reverify_if_needed()
             self._advance()
-        except _BudgetExhausted:
-            message = f"verified {self._verified_count} commits in this reconcile, {self._remaining} remain"
+        except BudgetExhausted:
+            message = f"verified {self._budget.used} commits in this reconcile, {self._remaining} remain"
             return self._build_verdict(ErrorCode.VERIFICATION_IN_PROGRESS.reason, pending=True, message=message)
         except CommitRefused as error:
             return self._reject(error)
@@ -360,15 +359,16 @@ class _RangeVerification:
         """Follow the recovery for a rejected commit and return how many commits it skips, or raise the verdict."""
         if error.is_pending:
             raise error
-        factory = self._bind_verifier(scope)
-        result = search_recovery(self._store, graph=self._graph, base=base, ahead=ahead, new_verifier=factory)
+        if self._cache.search.key != (key := (_compute_cache_key(scope), base, ahead[0])):
+            self._cache.search = SearchProgress(key)
+        factory, progress = self._bind_verifier(scope), self._cache.search
+        result = RecoverySearch(self._store, self._graph, base, ahead, factory, self._budget, progress).run()
         if not isinstance(result, VerifiedRecovery):
             if result is not None and result.error.is_pending:
                 raise result.error
             self._stalled = StalledRange(len(ahead), result.error if result else None)
             raise error
         self._use_history(result.store)
-        self._verified_count += len(result.commits)
         self._remaining -= len(result.skipped) + 1
         self._signer = result.commits[-1].signer_text
         count = len(result.skipped)
@@ -401,14 +401,14 @@ class _RangeVerification:
         for index, commit in enumerate((*step.merged, step.tip)):
             if commit in done:
                 continue
-            if self._verified_count >= self._request.limit:
+            if self._budget.is_exhausted:
                 self._remaining += len(step.merged) - index
-                raise _BudgetExhausted
+                raise BudgetExhausted
             try:
                 verified = verifier.verify(commit, step=step)
             except CommitRefused as error:
                 raise expand_unsigned_error(self._store, error, step=step) from error
-            self._verified_count += 1
+            self._budget.charge()
             done.add(commit)
             self._signer = verified.signer_text
         self._remaining -= 1
@@ -464,7 +464,7 @@ class _RangeVerification:
             verdict=verdict,
             refused=refused,
             pending=pending,
-            judged=self._verified_count,
+            judged=self._budget.used,
             remaining=self._remaining,
             policy_digest=digest,
             key_set_digest=self._key_set_digest or "",

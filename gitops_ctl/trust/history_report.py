@@ -18,10 +18,10 @@ from gitops_ctl.trust.policy.model import TrustPolicy
 from gitops_ctl.trust.recovery.declaration import read_recovery
 from gitops_ctl.trust.recovery.history import follow_recoveries, get_recoveries
 from gitops_ctl.trust.recovery.search import (
+    RecoverySearch,
     VerifiedRecovery,
     VerifierFactory,
     reject_misplaced_recovery,
-    search_recovery,
 )
 from gitops_ctl.trust.signatures.base import Signer
 from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit
@@ -124,7 +124,7 @@ def _report_until_recovery(
         reports = _report_step(store, verifier, step=step, attempt=attempts.get(commit))
         first = next((report for report in reports if report.refused), None)
         if first is not None and base in bases:
-            result = search_recovery(store, graph=graph, base=base, ahead=ahead[index:], new_verifier=new_verifier)
+            result = RecoverySearch(store, graph, base, ahead[index:], new_verifier).run()
             if isinstance(result, VerifiedRecovery):
                 yield from _report_recovery(store, result, first=first)
                 return result

@@ -42,7 +42,7 @@ class HeadRequest:
         request: the GitSource's fetch settings.
         clone: the clone that has the accepted commit `base`.
         root: the pinned root. The head's history is fetched back to it.
-        is_merged: the head no longer moves, and is fetched by its ID if the ref is gone.
+        is_merged: the head no longer moves, and is fetched by its ID if the ref is gone or elsewhere.
     """
 
     request: FetchRequest
@@ -90,7 +90,9 @@ async def fetch_head(head: HeadRequest, *, git: GitTransport, clones: CloneCache
 
 async def _fetch_tip(request: FetchRequest, head: HeadRequest, *, git: GitTransport) -> str:
     try:
-        return (await git.fetch(request)).tip
+        tip = (await git.fetch(request)).tip
+        if tip == head.head or not head.is_merged:
+            return tip
     except NotFound as error:
         if not head.is_merged or error.code is not ErrorCode.REF_NOT_FOUND:
             raise

@@ -1,13 +1,14 @@
 """Find the recovery that takes the place of a rejected commit, and hold the rules that only recoveries have."""
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field, replace
 from typing import TypeAlias
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import NotFound, Refused
 from gitops_ctl.git.history import list_first_parents
 from gitops_ctl.git.store import ObjectStore
+from gitops_ctl.trust.budget import CommitBudget
 from gitops_ctl.trust.policy.keys import OwnerKind
 from gitops_ctl.trust.recovery.declaration import MAX_SKIPPED, Recovery, find_recovery, read_recovery
 from gitops_ctl.trust.recovery.history import add_recovery, get_stored
@@ -15,6 +16,7 @@ from gitops_ctl.trust.verdict import CommitRefused, VerifiedCommit, get_object_i
 from gitops_ctl.trust.verify.adoption import require_inspection
 from gitops_ctl.trust.verify.commit import CommitVerifier
 from gitops_ctl.trust.verify.merge_graph import MainlineStep, MergeGraph
+from gitops_ctl.trust.verify.reviews import ReviewEvidence
 
 VerifierFactory: TypeAlias = Callable[[ObjectStore, MergeGraph], CommitVerifier]
 
@@ -45,40 +47,152 @@ class FailedRecovery:
     error: CommitRefused
 
 
-def search_recovery(
-    store: ObjectStore, *, graph: MergeGraph, base: str, ahead: Sequence[str], new_verifier: VerifierFactory
-) -> VerifiedRecovery | FailedRecovery | None:
-    """Return the oldest recovery from `base` that verifies, or else the verdict on the newest attempt, if any.
+@dataclass(slots=True)
+class SearchProgress:
+    """What a search has verified, so that the next call continues there.
 
-    A pending verdict ends the search, because it may still become the result.
+    Attributes:
+        key: everything besides the commits that the entries depend on.
+        failed: the rejected attempts.
+        provisional: those of them whose verdict may change with the forge's answers. The next search tries them again.
+        passed: the accepted commits of each unfinished check, by first parent, commit and reviews.
+    """
 
-    Args:
+    key: tuple[str, ...] = ()
+    failed: dict[str, CommitRefused] = field(default_factory=dict)
+    provisional: set[str] = field(default_factory=set)
+    passed: dict[str, dict[tuple[str, str, ReviewEvidence | None], VerifiedCommit]] = field(default_factory=dict)
+
+
+@dataclass(slots=True)
+class RecoverySearch:
+    """One call's search for the recovery from `base`.
+
+    Attributes:
         store, graph: the history that follows the recoveries up to `base`.
         base: the last accepted commit.
         ahead: the first-parent commits after it. The first one is rejected.
         new_verifier: returns a verifier for another view of the history.
     """
-    failure: FailedRecovery | None = None
-    for index, commit in enumerate(ahead[1 : MAX_SKIPPED + 1], start=1):
-        recovery = read_recovery(get_stored(store), commit)
-        if recovery is None or recovery.base != base:
-            continue
-        view = add_recovery(store, recovery)
-        view_graph = MergeGraph(view, root=graph.root, tip=graph.tip)
-        verifier = new_verifier(view, view_graph)
+
+    store: ObjectStore
+    graph: MergeGraph
+    base: str
+    ahead: Sequence[str]
+    new_verifier: VerifierFactory
+    budget: CommitBudget = field(default_factory=CommitBudget)
+    progress: SearchProgress = field(default_factory=SearchProgress)
+    _start_verdicts: list[CommitRefused | None] = field(default_factory=list)
+
+    def run(self) -> VerifiedRecovery | FailedRecovery | None:
+        """Return the oldest recovery that verifies, or else the verdict on the newest attempt, if any.
+
+        A pending verdict ends the search, because it may still become the result.
+
+        Raises:
+            BudgetExhausted: the search continues with the same `progress`.
+        """
+        progress, failed = self.progress, dict[str, CommitRefused]()
+        for index, commit in enumerate(self.ahead[1 : MAX_SKIPPED + 1], start=1):
+            recovery = read_recovery(get_stored(self.store), commit)
+            if recovery is None or recovery.base != self.base:
+                continue
+            if commit not in progress.failed:
+                self.budget.require()
+                try:
+                    return self._verify(recovery, skipped=tuple(self.ahead[:index]), earlier=failed.values())
+                except CommitRefused as error:
+                    if error.is_pending:
+                        return FailedRecovery(commit, error)
+                    self._record_failure(commit, error)
+            failed[commit] = progress.failed[commit]
+        progress.failed = {commit: error for commit, error in failed.items() if commit not in progress.provisional}
+        progress.provisional, progress.passed = set(), {}
+        return FailedRecovery(*failed.popitem()) if failed else None
+
+    def _record_failure(self, commit: str, error: CommitRefused) -> None:
+        self.budget.charge()
+        self.progress.passed.pop(commit, None)
+        # A copy, because the traceback holds the store of this call.
+        self.progress.failed[commit] = CommitRefused(
+            error.message, code=error.code, commit=error.commit, hint=error.hint, details=error.details
+        )
+        if error.code is ErrorCode.HEAD_UNAVAILABLE:
+            self.progress.provisional.add(commit)
+
+    def _verify(
+        self, recovery: Recovery, *, skipped: tuple[str, ...], earlier: Iterable[CommitRefused]
+    ) -> VerifiedRecovery:
+        view, graph, verifier = self._open_view(recovery)
+        if recovery.commit in verifier.scope.reviews:
+            self.progress.provisional.add(recovery.commit)
+        _require_known_signer(view, recovery, verifier=verifier)
+        current, dated = self._judge_start()
+        step = load_step(graph, recovery.commit, first_parent=self.base)
+        commits = self._verify_step(verifier, step, check=recovery.commit)
+        person = require_personal_signature(recovery, verifier=verifier, step=step)
+        self.progress.provisional.add(recovery.commit)  # what follows depends on the reviews of the skipped commits
+        _refuse_expired_start(recovery, first=skipped[0], current=current, dated=dated)
+        if any(error and error.code is ErrorCode.HEAD_UNAVAILABLE for error in (current, dated, *earlier)):
+            for commit in skipped:
+                self._require_allowed_after(recovery, commit)
+        return VerifiedRecovery(recovery, view, skipped, commits, person)
+
+    def _open_view(self, recovery: Recovery) -> tuple[ObjectStore, MergeGraph, CommitVerifier]:
+        view = add_recovery(self.store, recovery)
+        graph = MergeGraph(view, root=self.graph.root, tip=self.graph.tip)
+        return view, graph, self.new_verifier(view, graph)
+
+    def _verify_step(self, verifier: CommitVerifier, step: MainlineStep, *, check: str) -> tuple[VerifiedCommit, ...]:
+        passed, evidence = self.progress.passed.setdefault(check, {}), verifier.scope.reviews.get(step.tip)
+        keys = [(step.first_parent, commit, evidence) for commit in (*step.merged, step.tip)]
+        for key in keys:
+            if key not in passed:
+                self.budget.require()
+                passed[key] = verifier.verify(key[1], step=step)
+                self.budget.charge()
+        return tuple(passed[key] for key in keys)
+
+    def _judge_start(self) -> Sequence[CommitRefused | None]:
+        """Return the verdicts on the first skipped commit: today's, and that at its own date."""
+        if not self._start_verdicts:
+            current, dated = (self.new_verifier(self.store, self.graph) for _ in range(2))
+            first_seen, read = dated.scope.first_seen, self.store.commit
+            dated.scope = replace(dated.scope, first_seen=lambda item: min(read(item).committer_time, first_seen(item)))
+            self._start_verdicts = [
+                self._judge_first(current, check="current"),
+                self._judge_first(dated, check="dated"),
+            ]
+        return self._start_verdicts
+
+    def _judge_first(self, verifier: CommitVerifier, *, check: str) -> CommitRefused | None:
         try:
-            _require_known_signer(view, recovery, verifier=verifier)
-            step = load_step(view_graph, commit, first_parent=base)
-            commits = tuple(verifier.verify(item, step=step) for item in (*step.merged, commit))
-            person = require_personal_signature(recovery, verifier=verifier, step=step)
-            _refuse_expired_start(store, recovery, first=ahead[0], graph=graph, new_verifier=new_verifier)
+            self._verify_step(verifier, load_step(self.graph, self.ahead[0], first_parent=self.base), check=check)
         except CommitRefused as error:
-            failure = FailedRecovery(commit, error)
+            return error
+        return None
+
+    def _require_allowed_after(self, recovery: Recovery, skipped: str) -> None:
+        """Require that the recovery would also be accepted on top of a commit that it skips.
+
+        A cluster that could still read the missing head may have accepted any of them, and with it the removal of the
+        signer, or changes that the signer may not undo.
+        """
+        _, graph, verifier = self._open_view(replace(recovery, base=skipped))
+        evidence = verifier.scope.reviews.get(recovery.commit)
+        if (skipped, recovery.commit, evidence) in self.progress.passed[recovery.commit]:
+            return  # without loading the step again
+        try:
+            self._verify_step(verifier, load_step(graph, recovery.commit, first_parent=skipped), check=recovery.commit)
+        except CommitRefused as error:
             if error.is_pending:
-                break
-            continue
-        return VerifiedRecovery(recovery, view, tuple(ahead[:index]), commits, person)
-    return failure
+                raise
+            raise CommitRefused(
+                f"another cluster may have accepted {skipped[:12]}, so the recovery must be allowed there too, or a "
+                f"new root pinned: {error.message}",
+                code=ErrorCode.RECOVERY_INVALID,
+                commit=recovery.commit,
+            ) from error
 
 
 def _require_known_signer(store: ObjectStore, recovery: Recovery, *, verifier: CommitVerifier) -> None:
@@ -91,26 +205,22 @@ def _require_known_signer(store: ObjectStore, recovery: Recovery, *, verifier: C
 
 
 def _refuse_expired_start(
-    store: ObjectStore, recovery: Recovery, *, first: str, graph: MergeGraph, new_verifier: VerifierFactory
+    recovery: Recovery, *, first: str, current: CommitRefused | None, dated: CommitRefused | None
 ) -> None:
     """Refuse to skip a commit that is rejected only because a key or a consent has expired since its date.
 
     An older cluster may have accepted it, and later commits that removed the signer of the recovery.
     """
-    current, dated = new_verifier(store, graph), new_verifier(store, graph)
-    first_seen = dated.scope.first_seen
-    dated.scope = replace(dated.scope, first_seen=lambda item: min(store.commit(item).committer_time, first_seen(item)))
-    verdict = find_refusal(current, graph, first, parent=recovery.base)
-    if verdict is None or verdict.is_pending:
+    if current is None or current.is_pending:
         return
-    if (earlier := find_refusal(dated, graph, first, parent=recovery.base)) is None:
+    if dated is None:
         raise CommitRefused(
             f"{first[:12]} was valid at its date, so a recovery cannot skip it: review the history and pin a new root",
             code=ErrorCode.RECOVERY_INVALID,
             commit=recovery.commit,
         )
-    if earlier.is_pending:
-        raise earlier
+    if dated.is_pending:
+        raise dated
 
 
 def find_refusal(verifier: CommitVerifier, graph: MergeGraph, commit: str, *, parent: str) -> CommitRefused | None:

@@ -59,9 +59,10 @@ def require_reviewed_content(
     """Require that the step's tip holds what was reviewed, if its pull request has been inspected.
 
     Raises:
-        CommitRefused: PATH_NOT_AUTHORISED, or pending if the forge may not have recorded the merge yet.
+        CommitRefused: PATH_NOT_AUTHORISED or HEAD_UNAVAILABLE, or pending if the forge may not have caught up yet.
     """
     evidence = scope.reviews.get(step.tip)
+    _require_readable_head(evidence, commit=commit, scope=scope)
     if evidence is None or evidence.inspection is None:
         return
     if not evidence.number:
@@ -94,11 +95,13 @@ def require_inspection(principal: Principal, *, scope: VerificationScope) -> Pul
 
     Raises:
         CommitRefused: pending, if the evidence is not at hand. Nothing may be concluded about the commit then.
+            HEAD_UNAVAILABLE, if it cannot be had.
     """
     if not principal.is_adopted:
         return PullInspection()
     merge = principal.effective_commit
     evidence = scope.reviews.get(merge)
+    _require_readable_head(evidence, commit=merge, scope=scope)
     if evidence is None or evidence.inspection is None or not evidence.number:
         raise CommitRefused(
             f"the reviewers of {merge} introduced a value that is needed now, and its forge reviews are not at hand",
@@ -131,6 +134,19 @@ def unadoptable_error(commit: str, *, step: MainlineStep, policy: TrustPolicy) -
 def _may_be_squash(step: MainlineStep) -> bool:
     """GitLab can put a merge commit on top of the squash."""
     return len(step.merged) <= 1
+
+
+def _require_readable_head(evidence: ReviewEvidence | None, *, commit: str, scope: VerificationScope) -> None:
+    if evidence is None or not evidence.head_error:
+        return
+    is_recent = scope.now - scope.first_seen(evidence.merge) < PULL_LOOKUP_GRACE
+    raise CommitRefused(
+        f"the reviewed head {evidence.head} of pull request {evidence.number} cannot be read: {evidence.head_error}",
+        code=ErrorCode.NEEDS_FORGE_REVIEWS if is_recent else ErrorCode.HEAD_UNAVAILABLE,
+        commit=commit,
+        hint="wait; it is rejected if that lasts five minutes, and a recovery can then skip it" if is_recent else "",
+        details=RejectionDetails(merge=evidence.merge),
+    )
 
 
 def _no_pull_error(commit: str, *, merge: str, scope: VerificationScope) -> CommitRefused:

@@ -28,7 +28,8 @@ def collect_used_evidence(
     policies = PolicyReader(store, path=request.policy_path, cache=caches.policies)
     graph = MergeGraph(store, root=request.root.commit, tip=accepted)
     for merge, evidence in request.reviews.items():
-        if merge in request.stored_reviews or not evidence.head or not _is_within(store, merge, graph):
+        is_complete = bool(evidence.head) and not evidence.head_error
+        if merge in request.stored_reviews or not is_complete or not _is_within(store, merge, graph):
             continue
         step = graph.find_step(merge)
         parents = store.links(merge).parents

@@ -1,7 +1,7 @@
 """Evaluate pull request reviews as evidence for a merge that the forge signed."""
 
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 
 from gitops_ctl.trust.policy.model import TrustedPerson, TrustPolicy
@@ -60,6 +60,7 @@ class ReviewEvidence:
         head: the commit that the forge merged. It must be the merge's second parent, unless it was squashed.
         number: the pull request number. It is 0 in inspected evidence if the forge has no such pull request.
         inspection: set if the reviewers are to adopt commits of the forge.
+        head_error: why there is no inspection although the forge answered. Such evidence is never stored.
     """
 
     merge: str
@@ -67,6 +68,7 @@ class ReviewEvidence:
     reviews: tuple[Review, ...]
     number: int = 0
     inspection: PullInspection | None = None
+    head_error: str = field(default="", compare=False)
 
 
 def list_reviewers(evidence: ReviewEvidence, *, policy: TrustPolicy, head: str) -> tuple[str, ...]:

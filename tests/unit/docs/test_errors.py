@@ -19,7 +19,7 @@ VERDICTS = {  # without Accepted, which is no error
     *("Unsigned", "BadSignature", "UnknownSigner", "RevokedSigner", "CommitterMismatch", "PathNotAuthorised"),
     *("NeedsForgeReviews", "MalformedObject", "UnsupportedFormat", "ObjectTooLarge", "PolicyInvalid"),
     *("SignatureInFuture", "HistoryRewritten", "VerificationInProgress", "HistoryUnavailable"),
-    "RecoveryInvalid",
+    *("RecoveryInvalid", "HeadUnavailable"),
 }
 HELD = {
     *("DocumentInvalid", "ConsentMissing", "IdentityMismatch", "HistoricRollout", "NotFromGit", "OwnedElsewhere"),

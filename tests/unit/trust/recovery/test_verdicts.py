@@ -14,6 +14,7 @@ from tests.support.trust.recovery import ratify, recovery_message, revert
 from tests.support.trust.scenario import POLICY_PATH, Team, TrustScenario, config_map, ssh_line
 
 A, B = "clusters/a.yaml", "clusters/b.yaml"
+IN_PROGRESS = "VerificationInProgress"
 
 
 @pytest.fixture
@@ -211,6 +212,7 @@ def test_a_branch_that_was_merged_the_wrong_way_round_is_turned_back_and_recover
     tip = scenario.repo.merge("main", signer=team["ann"])
     refused = scenario.verify(tip).refused
     assert (refused.reason, refused.recover_command) == ("MalformedObject", "")
+    assert "all later commits: git checkout" in refused.message
     scenario.repo.switch("main")
     scenario.repo.merge("local", signer=team["ann"])
     commit = ratify(scenario.repo, base, signer=team["ann"])
@@ -230,3 +232,19 @@ def test_merges_of_unsigned_recoveries_cost_no_walk_of_the_history(scenario, mon
     monkeypatch.setattr(merge_graph, "list_first_parents", walk)
     verdict = scenario.verify()
     assert (verdict.verdict, verdict.accepted, walk.call_count) == ("Unsigned", base, 0)
+
+
+def test_recovery_attempts_count_against_the_budget_and_the_search_continues(scenario, team) -> None:
+    base, repo = scenario.root.commit, scenario.repo
+    repo.commit({A: config_map("a")})
+    for _ in range(5):
+        ratify(repo, base, signer=team["bob"])
+    assert [scenario.verify(limit=2).verdict for _ in range(4)] == [IN_PROGRESS, IN_PROGRESS, "Unsigned", "Unsigned"]
+    repo.branch("recovery")
+    ratify(repo, base, signer=team["ann"])
+    for number in "123":
+        repo.commit({B: config_map("b", v=number)}, signer=team["ann"])
+    repo.switch("main")
+    merge = repo.merge("recovery", signer=team["ann"])
+    verdicts = [scenario.verify(limit=2) for _ in range(3)]
+    assert [(item.judged, item.accepted) for item in verdicts] == [(2, base), (2, base), (1, merge)]
