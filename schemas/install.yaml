@@ -887,6 +887,68 @@ spec:
                 description: Build the manifests with Kustomize or Helm. If omitted, the files under `path` are applied as
                   they are.
                 properties:
+                  remote:
+                    description: A directory in another Git repository, at another revision or in an OCI artifact. It stands
+                      in for `spec.path`.
+                    properties:
+                      url:
+                        description: HTTPS URL of the Git repository, or `oci://` and the name of the artifact without a tag.
+                        maxLength: 1024
+                        minLength: 1
+                        pattern: ^(https|oci)://[^\x00-\x20\x7f?#@]+$
+                        type: string
+                      ref:
+                        maxLength: 253
+                        minLength: 1
+                        pattern: ^[!-~]+$
+                        type: string
+                        description: 'The branch or tag that `render --pin` looks up. It is never followed: only the pin decides
+                          what is rendered.'
+                      commit:
+                        maxLength: 40
+                        minLength: 40
+                        pattern: ^[0-9a-f]{40}$
+                        type: string
+                        description: 'For a Git repository: the commit to use.'
+                      digest:
+                        maxLength: 71
+                        minLength: 71
+                        pattern: ^sha256:[0-9a-f]{64}$
+                        type: string
+                        description: 'For an OCI artifact: the digest of its manifest.'
+                      path:
+                        description: The directory, relative to the root of the repository or artifact.
+                        maxLength: 1024
+                        pattern: ^(\.|(\.?/)?((\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*(/(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*)*/?)?)$
+                        type: string
+                      valuesFiles:
+                        description: Values files for `helm`, relative to the root of the repository or artifact. All other
+                          values win over them.
+                        items:
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*(/(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*)*$
+                          type: string
+                        maxItems: 32
+                        type: array
+                      secretRef:
+                        description: Secret with the `host` that it is for, and `username`, `password` or `ca.crt`.
+                        properties:
+                          name:
+                            description: Name of the Secret.
+                            maxLength: 253
+                            minLength: 1
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - url
+                    type: object
+                    x-kubernetes-validations:
+                    - message: pin a Git repository by commit, and an OCI artifact by digest
+                      rule: 'self.url.startsWith(''oci://'') ? !has(self.commit) : !has(self.digest)'
                   helm:
                     description: Renders a chart with `helm template`. The release's namespace is `spec.targetNamespace`.
                     properties:
@@ -979,6 +1041,64 @@ spec:
                           type: string
                         maxItems: 256
                         type: array
+                    type: object
+                  jsonnet:
+                    description: Evaluates Jsonnet files, each to an object or a list of objects, and adds these to what `kustomize`
+                      builds.
+                    properties:
+                      files:
+                        description: The files, relative to the repository root, or to that of `remote`.
+                        items:
+                          maxLength: 4096
+                          minLength: 1
+                          pattern: ^(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*(/(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*)*$
+                          type: string
+                        maxItems: 256
+                        minItems: 1
+                        type: array
+                      libs:
+                        description: Directories, relative to that root, for imports that are not beside the importing file.
+                          A later one wins.
+                        items:
+                          maxLength: 1024
+                          pattern: ^(\.|(\.?/)?((\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*(/(\.?[^./\x00-\x1f\x7f]|\.\.[^/\x00-\x1f\x7f])[^/\x00-\x1f\x7f]*)*/?)?)$
+                          type: string
+                        maxItems: 32
+                        type: array
+                      extVars:
+                        additionalProperties:
+                          maxLength: 65536
+                          type: string
+                        description: Strings for `std.extVar`.
+                        maxProperties: 512
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      extCode:
+                        additionalProperties:
+                          maxLength: 65536
+                          type: string
+                        description: Expressions for `std.extVar`.
+                        maxProperties: 512
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      tlas:
+                        additionalProperties:
+                          maxLength: 65536
+                          type: string
+                        description: Strings for the arguments of a file that is a function.
+                        maxProperties: 512
+                        type: object
+                        x-kubernetes-map-type: atomic
+                      tlaCode:
+                        additionalProperties:
+                          maxLength: 65536
+                          type: string
+                        description: Expressions for the arguments of a file that is a function.
+                        maxProperties: 512
+                        type: object
+                        x-kubernetes-map-type: atomic
+                    required:
+                    - files
                     type: object
                   kustomize:
                     description: Builds `spec.path`, or the output of `helm`, with `kustomize build`. The fields edit its
@@ -1180,6 +1300,15 @@ spec:
                     maxProperties: 512
                     type: object
                     x-kubernetes-map-type: atomic
+                  ignore:
+                    description: Files to leave out of a directory without a kustomization, as the lines of a `.gitops-ctlignore`
+                      in it.
+                    items:
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
+                    maxItems: 1000
+                    type: array
                   exclude:
                     description: Rendered objects that are neither applied nor pruned.
                     items:
@@ -1323,6 +1452,8 @@ spec:
                 x-kubernetes-validations:
                 - message: set helm, kustomize or both
                   rule: has(self.helm) || has(self.kustomize)
+                - message: 'jsonnet needs kustomize; set kustomize: {}'
+                  rule: '!has(self.jsonnet) || has(self.kustomize)'
               decryption:
                 description: Decrypt rendered Secrets that are encrypted with SOPS. If omitted, they are held.
                 properties:

@@ -43,7 +43,7 @@ class AuditedRender:
     Attributes:
         inputs: the audit of the files.
         declarations: an audit for each document that has the Sync's settings. One that passes is enough.
-        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart.
+        plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart or a remote.
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
     """
 
@@ -98,9 +98,9 @@ class AcceptedRenderer:
                 reader = self._open_history(store, revision)
                 inputs = InputAudit(list(_read_inputs(reader, rendered.inputs)), homes or ["."], reader.policy)
                 unauthorized = dict(_list_unauthorized(sync, revision, rendered.documents, reader, inputs.inputs))
-            is_chart = sync.spec.render is not None and sync.spec.render.helm is not None
+            has_plain = sync.spec.render is not None and sync.spec.render.reads_path and sync.spec.render.helm is None
             documents = (item for file in files for item in self._load(store, file.path, file.id))
-            names = None if is_chart else {(item.id.group_kind, item.id.name) for item in documents}
+            names = {(item.id.group_kind, item.id.name) for item in documents} if has_plain else None
         audits = [
             self._audit_declaration(item, declared_in, homes if declared_in is revision else [item.document.file])
             for item in declarations
@@ -172,8 +172,7 @@ class AcceptedRenderer:
         return digest([[spec.get(key) for key in ("sourceRef", "path", "render")] for spec in specs])
 
     def _list_own_files(self, store: ObjectStore, tree: str, sync: Sync) -> list[FileEntry]:
-        helm = sync.spec.render.helm if sync.spec.render is not None else None
-        return [] if helm is not None and helm.chart is not None else self._walk(store, tree, sync.spec.path)
+        return self._walk(store, tree, sync.spec.path) if sync.spec.render and sync.spec.render.reads_path else []
 
     def _walk(self, store: ObjectStore, tree: str, path: str) -> list[FileEntry]:
         with self._documents.walk_lock:

@@ -60,7 +60,7 @@ def list_rendered_files(syncs: Iterable[DeclaredSync], inputs: Iterable[str]) ->
         assert spec.render is not None
         helm, substitute = spec.render.helm, spec.render.substitute
         files.update(helm.values_files if helm else (), substitute.files if substitute else ())
-        if helm is None or helm.chart is None:
+        if spec.render.reads_path:
             directories.add(spec.path)
     return RenderedFiles(frozenset(files), frozenset(directories))
 

@@ -11,15 +11,17 @@ import zlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Final
+from typing import ClassVar, Final
 
 from gitops_ctl.api.gitops.render import HelmOptions, PinnedChart
 from gitops_ctl.core.canonical import canonical_json
 from gitops_ctl.core.json_value import get_objects, get_str
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.pins import PinResolver, is_same_version
+from gitops_ctl.render.programs import HELM
 from gitops_ctl.render.remotes import PIN_HINT
-from gitops_ctl.render.workspace import MAX_BYTES, MAX_FILES, Mount, Workspace, join_path
+from gitops_ctl.render.trees import MAX_BYTES, MAX_FILES
+from gitops_ctl.render.workspace import Mount, Workspace, join_path
 
 _RANDOM_FUNCTION: Final = re.compile(
     rb"rand(?:Alpha|Ascii|Numeric|Bytes|Int)|uuidv4|shuffle|gen(?:CA|SelfSignedCert|SignedCert|PrivateKey)"
@@ -42,6 +44,7 @@ class HelmRun:
     values: tuple[str, ...]
     flags: tuple[str, ...]
     output: str = ""
+    program: ClassVar[str] = HELM
 
     @property
     def arguments(self) -> tuple[str, ...]:
@@ -69,11 +72,15 @@ class ChartCollector:
         self.archives: dict[str, PinnedChart] = {}
         """The pinned archives, by place."""
 
-    def add_release(self, options: HelmOptions, *, path: str, release: str, namespace: str, output: str) -> HelmRun:
-        """Add the chart and values of `spec.render.helm`."""
-        repository = self._workspace.repository
-        chart = self.add_archive(options.chart) if options.chart else self.add_directory(repository, path)
-        values = [repository.locate(repository.require_file(file).path) for file in options.values_files]
+    def add_release(
+        self, options: HelmOptions, *, source: tuple[Mount, str], release: str, namespace: str, output: str
+    ) -> HelmRun:
+        """Add the chart and values of `spec.render.helm`. `source` is the tree and directory that the Sync reads."""
+        chart = self.add_archive(options.chart) if options.chart else self.add_directory(*source)
+        remote = self._pins.settings.remote
+        files = [(source[0], file) for file in (remote.values_files if remote else ())]
+        files += [(self._workspace.repository, file) for file in options.values_files]
+        values = [mount.locate(mount.require_file(file).path) for mount, file in files]
         values += [self.add_values(options.values_yaml.encode())] if options.values_yaml else []
         values += [self.add_values(canonical_json(options.to_dict()["values"]))] if options.values else []
         flags = build_flags(

@@ -18,11 +18,13 @@ from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.helm import ChartCollector, HelmRun, build_flags
 from gitops_ctl.render.hooks import name_hooks
+from gitops_ctl.render.jsonnet import JsonnetRun, add_evaluation
 from gitops_ctl.render.pins import PinResolver, is_remote
 from gitops_ctl.render.workspace import Mount, Workspace, join_path
 
 NAMES: Final = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 HELM_OUTPUT: Final = ".helm-output.yaml"
+_JSONNET_OUTPUT: Final = ".jsonnet-output.yaml"
 _PLUGIN_FIELDS: Final = ("generators", "transformers", "validators")
 _LIST_FIELDS: Final = ("resources", "bases", "components", *_PLUGIN_FIELDS)
 _MAX_BASES: Final = 64
@@ -45,20 +47,20 @@ def build_arguments(directory: str) -> tuple[str, ...]:
 
 
 class KustomizationCollector:
-    """Adds a kustomization and everything that it refers to. `runs` has the charts to render before the build."""
+    """Adds a kustomization and everything that it refers to. `runs` has what to render before the build."""
 
     def __init__(self, workspace: Workspace, pins: PinResolver, charts: ChartCollector) -> None:
         self._workspace, self._pins, self._charts = workspace, pins, charts
         self._visited: set[str] = set()
         self._pending: list[tuple[Mount, str, str, bool]] = []
-        self.runs: list[HelmRun] = []
+        self.runs: list[HelmRun | JsonnetRun] = []
 
-    def add_root(self, path: str, options: KustomizeOptions, *, after_helm: bool) -> str:
+    def add_root(self, mount: Mount, path: str, options: KustomizeOptions, *, after_helm: bool) -> str:
         """Add the Sync's kustomization and return the place of its directory."""
-        mount = self._workspace.repository
-        found = mount.find(path)
+        found, settings = mount.find(path), self._pins.settings
         if not after_helm and (found is None or not stat.S_ISDIR(found.mode)):
-            raise build_render_error(f"the directory {path} does not exist", hint="correct spec.path")
+            hint = f"correct {'spec.render.remote' if settings.remote else 'spec'}.path"
+            raise build_render_error(f"the directory {path} does not exist", hint=hint)
         directory, file = found.path if found else path, None
         original: JsonObject
         if after_helm:
@@ -71,8 +73,14 @@ class KustomizationCollector:
             if not original:
                 raise build_render_error(f"{file.path} is empty", hint="write `resources: []` if that is intended")
         else:
-            original = {"resources": [f"./{name}" for name in _list_resources(mount, directory)]}
-        self._add(mount, directory, file, original=original, edited=_apply_options(original, options))
+            names = _list_resources(mount, directory, ignored=settings.ignore)
+            original = {"resources": [f"./{name}" for name in names]}
+        edited = _apply_options(original, options)
+        if settings.jsonnet is not None:
+            output = mount.locate(posixpath.join(directory, _JSONNET_OUTPUT))
+            self.runs.append(add_evaluation(self._workspace, mount, settings.jsonnet, output=output))
+            edited = {**edited, "resources": [*get_list(edited, "resources"), _JSONNET_OUTPUT]}
+        self._add(mount, directory, file, original=original, edited=edited)
         while self._pending:
             self._add_directory(*self._pending.pop())
         return mount.locate(directory)
@@ -125,7 +133,7 @@ class KustomizationCollector:
         self, mount: Mount, directory: str, entry: JsonValue, source: str, context: tuple[str, bool]
     ) -> JsonValue:
         """Add one entry of a list such as `resources`, and return what replaces it."""
-        if not isinstance(entry, str) or entry == HELM_OUTPUT:
+        if not isinstance(entry, str) or entry in (HELM_OUTPUT, _JSONNET_OUTPUT):
             return entry
         if "\n" in entry or entry.startswith("{"):
             _add_plugin_files(mount, directory, entry.encode())
@@ -233,17 +241,15 @@ def _add_plugin_files(mount: Mount, directory: str, data: bytes) -> None:
         _add_named_files(mount, directory, parse_yaml(text, limits=ParseLimits(size=2**22), relaxed=True).value)
 
 
-def _list_resources(mount: Mount, root: str) -> Iterator[str]:
+def _list_resources(mount: Mount, root: str, *, ignored: Sequence[str]) -> Iterator[str]:
     """Yield what a generated kustomization lists: document files, and directories that have a kustomization."""
-    pending: list[tuple[str, Sequence[IgnoreRules]]] = [(root, ())]
+    pending: list[tuple[str, Sequence[IgnoreRules]]] = [(root, [_parse_rules("\n".join(ignored).encode(), root)])]
     mount.scanned.add(root)
     while pending:
         directory, ignores = pending.pop()
         mount.lists.add(ignore_path := posixpath.join(directory, IGNORE_FILE))
         if mount.find(ignore_path) is not None:
-            ignores = [*ignores, parse_ignore(mount.tree.read(mount.require_file(ignore_path)), directory=directory)]
-            for problem in ignores[-1].problems:
-                raise build_render_error(f"{problem.place}: {problem.message}")
+            ignores = [*ignores, _parse_rules(mount.tree.read(mount.require_file(ignore_path)), directory)]
         for child in mount.list_children(directory):
             name, is_directory = posixpath.basename(child.path), stat.S_ISDIR(child.mode)
             if name.startswith(".") or any(
@@ -257,6 +263,13 @@ def _list_resources(mount: Mount, root: str) -> Iterator[str]:
                 pending.append((child.path, ignores))
             elif is_directory or is_document_name(name) or not stat.S_ISREG(child.mode):
                 yield posixpath.relpath(child.path, root or ".")
+
+
+def _parse_rules(data: bytes, directory: str) -> IgnoreRules:
+    rules = parse_ignore(data, directory=directory)
+    for problem in rules.problems:
+        raise build_render_error(f"{problem.place}: {problem.message}")
+    return rules
 
 
 def _apply_options(kustomization: JsonObject, options: KustomizeOptions) -> JsonObject:

@@ -12,12 +12,14 @@ from pydantic import ValidationError
 from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, Render
 from gitops_ctl.api.patterns import COMMIT
 from gitops_ctl.core.canonical import digest_bytes
-from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.render.download import format_url
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.remotes import PIN_HINT, RemoteStore
 from gitops_ctl.render.trees import GitTree
+from gitops_ctl.render.workspace import Mount, Workspace
 
+REMOTE: Final = "remote"
+"""The place of `spec.render.remote` in the workspace."""
 _REMOTE: Final = re.compile(r"(git::)?([a-z][a-z0-9+.-]*://|[\w.-]+@[\w.-]+[:/]|github\.com[:/])", re.IGNORECASE)
 _EXACT_VERSION: Final = re.compile(r"v?[0-9]+\.[0-9]+\.[0-9]+([-+][-+.\w]+)?")
 _FILE_SUFFIXES: Final = (".yaml", ".yml", ".json")
@@ -102,9 +104,16 @@ class PinResolver:
             pin = pin.model_copy(update={"commit": ref}) if re.fullmatch(COMMIT, ref) else self._complete(pin, source)
         if pin.commit is None:
             return self.remotes.get_file(pin)
-        repository = self.remotes.get_repository(url, commit=pin.commit, secret=pin.secret_ref)
-        store = self.stores.enter_context(ObjectStore.open(repository))
-        return GitBase(GitTree(store, store.links(pin.commit).tree), pin.commit, path)
+        tree = self.remotes.open_commit(url, commit=pin.commit, secret=pin.secret_ref, stores=self.stores)
+        return GitBase(tree, pin.commit, path)
+
+    def mount_source(self, workspace: Workspace, path: str) -> tuple[Mount, str]:
+        """Return the tree and the directory to render: `spec.path`, unless a remote directory stands in for it."""
+        pin = self.settings.remote
+        if pin is None:
+            return workspace.repository, path
+        workspace.bases[REMOTE] = Mount(REMOTE, self.remotes.open_tree(pin, stores=self.stores))
+        return workspace.bases[REMOTE], pin.path
 
     def _complete(self, pin: PinnedRemote, source: str) -> PinnedRemote:
         if not self.completes:

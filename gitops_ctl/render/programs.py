@@ -1,4 +1,4 @@
-"""Locate and run `kustomize` and `helm`, and turn their failures into errors."""
+"""Locate and run `kustomize`, `helm` and Jsonnet, and turn their failures into errors."""
 
 import re
 import signal
@@ -19,6 +19,8 @@ from gitops_ctl.render.workspace import REPOSITORY
 
 KUSTOMIZE: Final = "kustomize"
 HELM: Final = "helm"
+JSONNET: Final = "jsonnet"
+"""A library, which runs in a child interpreter."""
 PROGRAM_DIRECTORY: Final = Path(sys.prefix) / "libexec" / "gitops-ctl"
 """Where the image has the programs."""
 
@@ -60,7 +62,7 @@ class Programs:
             "GOMAXPROCS": "2",
             "HELM_NO_PLUGINS": "1",
         }
-        program = self.locate(name)
+        program = Path(sys.executable) if name == JSONNET else self.locate(name)
         try:
             output = run_program(program, arguments, directory=root, environment=environment, limits=limits)
         except TimeoutError:

@@ -5,20 +5,22 @@ import os
 import shutil
 import tempfile
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.fields import SecretRef
-from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote
+from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, RemoteDirectory
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.device.images.url_policy import AddressRules
 from gitops_ctl.git.remote.transport import ChildTransport, Credentials, FetchLimits, FetchRequest, Ref
+from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.url import parse_url
 from gitops_ctl.render.download import DEADLINE_S, Get, HttpsGet, format_url, resolve_allowed
 from gitops_ctl.render.errors import build_fetch_error, build_render_error
 from gitops_ctl.render.repositories import Login, RemoteClient, get_host, require_digest
+from gitops_ctl.render.trees import ArchiveTree, FileTree, GitTree
 
 MAX_ENTRIES: Final = 256
 """The number of charts, files and commits that one directory keeps."""
@@ -76,6 +78,37 @@ class RemoteStore:
             asyncio.run(ChildTransport().fetch_commit(request, commit))
 
         return self._get_or_fetch(f"git-{commit}", fetch, what=format_url(url))
+
+    def open_commit(self, url: str, *, commit: str, secret: SecretRef | None, stores: ExitStack) -> GitTree:
+        """Return the files of a commit, which can be read until `stores` is closed."""
+        store = stores.enter_context(ObjectStore.open(self.get_repository(url, commit=commit, secret=secret)))
+        return GitTree(store, store.links(commit).tree)
+
+    def open_tree(self, pin: RemoteDirectory, *, stores: ExitStack) -> FileTree:
+        """Return all files of the commit or artifact that has a remote directory.
+
+        Raises:
+            GitopsError: it is not pinned, cannot be fetched, or does not match its pin.
+        """
+        if pin.commit is not None:
+            return self.open_commit(pin.url, commit=pin.commit, secret=pin.secret_ref, stores=stores)
+        if pin.digest is None:
+            raise build_render_error(f"spec.render.remote does not pin {pin.url}", hint=PIN_HINT)
+
+        def fetch(target: Path) -> None:
+            target.write_bytes(self._connect(pin.url, pin.secret_ref).download_artifact(pin)[1])
+
+        return ArchiveTree(self._get_or_fetch(_name_artifact(pin.digest), fetch, what=pin.url), what=pin.url)
+
+    def pin_directory(self, pin: RemoteDirectory) -> RemoteDirectory:
+        """Return a remote directory with its pin, or else with the commit or digest that its ref has at present."""
+        if pin.commit or pin.digest:
+            return pin
+        if not pin.is_artifact:
+            return pin.model_copy(update={"commit": self.resolve_ref(pin.url, pin.ref or "", secret=pin.secret_ref)})
+        digest, archive = self._connect(pin.url, pin.secret_ref).download_artifact(pin)
+        self._get_or_fetch(_name_artifact(digest), lambda target: target.write_bytes(archive), what=pin.url)
+        return pin.model_copy(update={"digest": digest})
 
     def resolve_chart(self, chart: PinnedChart) -> str:
         """Return the digest that a chart's version has at present."""
@@ -146,3 +179,8 @@ class RemoteStore:
                 shutil.rmtree(entry)
             else:
                 entry.unlink()
+
+
+def _name_artifact(digest: str) -> str:
+    """A chart or file with the same digest has other content: one layer of several, or the manifest itself."""
+    return f"artifact-{digest.replace(':', '-')}"

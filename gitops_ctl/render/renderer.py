@@ -27,9 +27,10 @@ from gitops_ctl.render.encrypted import mark_encrypted
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.helm import ChartCollector, HelmRun, may_be_random, require_version
 from gitops_ctl.render.hooks import name_hooks
+from gitops_ctl.render.jsonnet import JsonnetRun
 from gitops_ctl.render.objects import build_document_set
 from gitops_ctl.render.pins import PinResolver
-from gitops_ctl.render.programs import HELM, KUSTOMIZE, Programs
+from gitops_ctl.render.programs import KUSTOMIZE, Programs
 from gitops_ctl.render.remotes import RemoteStore
 from gitops_ctl.render.substitute import Substituter
 from gitops_ctl.render.trees import FileTree
@@ -62,7 +63,7 @@ class _Job:
     """What one render runs. `directory` is the place that Kustomize builds, if it runs."""
 
     workspace: Workspace
-    runs: list[HelmRun] = field(default_factory=list)
+    runs: list[HelmRun | JsonnetRun] = field(default_factory=list)
     archives: Mapping[str, PinnedChart] = field(default_factory=dict)
     directory: str = ""
     variables: Mapping[str, str] = field(default_factory=dict)
@@ -151,19 +152,19 @@ class Renderer:
         return pins.added_charts, pins.added_remotes
 
     def _collect(self, sync: Sync, tree: FileTree, pins: PinResolver) -> _Job:
-        settings, path = pins.settings, sync.spec.path
-        job = _Job(Workspace(Mount(REPOSITORY, tree)))
+        settings, job = pins.settings, _Job(Workspace(Mount(REPOSITORY, tree)))
+        source = pins.mount_source(job.workspace, sync.spec.path)
         charts = ChartCollector(job.workspace, pins)
         if settings.helm is not None:
-            output = f"{REPOSITORY}/{kustomize.HELM_OUTPUT}" if settings.kustomize is not None else ""
+            output = source[0].locate(kustomize.HELM_OUTPUT) if settings.kustomize is not None else ""
             namespace = sync.spec.target_namespace or "default"
             release = sync.metadata.name
             job.runs += [
-                charts.add_release(settings.helm, path=path, release=release, namespace=namespace, output=output)
+                charts.add_release(settings.helm, source=source, release=release, namespace=namespace, output=output)
             ]
         if settings.kustomize is not None:
             collector = kustomize.KustomizationCollector(job.workspace, pins, charts)
-            job.directory = collector.add_root(path, settings.kustomize, after_helm=settings.helm is not None)
+            job.directory = collector.add_root(*source, settings.kustomize, after_helm=settings.helm is not None)
             job.runs += collector.runs
         if settings.substitute is not None:
             job.variables = dict(self._read_variables(settings.substitute, job.workspace.repository))
@@ -233,7 +234,7 @@ class Renderer:
 
     def _run_programs(self, job: _Job, root: Path, settings: Render) -> bytes:
         for run in job.runs:
-            output = self._programs.run(HELM, run.arguments, root=root)
+            output = self._programs.run(run.program, run.arguments, root=root)
             if not run.output:
                 return output
             (root / run.output).unlink(missing_ok=True)

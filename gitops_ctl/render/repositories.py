@@ -1,15 +1,15 @@
-"""Clients for the two kinds of chart repository: a directory with `index.yaml`, and an OCI registry."""
+"""Clients for a chart repository with `index.yaml`, and for an OCI registry with charts or other artifacts."""
 
 import base64
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Final
 from urllib.parse import urlencode, urljoin
 
-from gitops_ctl.api.gitops.render import PinnedChart
+from gitops_ctl.api.gitops.render import PinnedChart, RemoteDirectory
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.http import HttpResponse
 from gitops_ctl.core.json_value import JsonObject, get_list, get_objects, get_str
@@ -17,7 +17,9 @@ from gitops_ctl.render.download import Get, format_url
 from gitops_ctl.render.errors import build_fetch_error
 
 _MAX_REDIRECTS: Final = 5
-_MANIFEST: Final = {"Accept": "application/vnd.oci.image.manifest.v1+json"}
+_MANIFEST: Final = {
+    "Accept": "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
+}
 _CHART_LAYERS: Final = ("application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip")
 _DOCKER_HUB: Final = {"docker.io": "registry-1.docker.io"}
 _TOKEN_HOSTS: Final = {"registry-1.docker.io": "auth.docker.io", "registry.gitlab.com": "gitlab.com"}
@@ -103,15 +105,28 @@ class RemoteClient:
             archive = self.download(self._find_archive_url(chart))
             return digest_bytes(archive), require_digest(archive, chart.digest or digest_bytes(archive), what=what)
         base = _build_registry_url(chart.repository, chart.name)
-        manifest = self.download(
-            f"{base}/manifests/{chart.digest or chart.version.replace('+', '_')}", headers=_MANIFEST
-        )
-        digest = chart.digest or digest_bytes(manifest)
-        for layer in get_objects(_parse_json(require_digest(manifest, digest, what=what)), "layers"):
+        digest, layers = self._read_manifest(base, tag=chart.version, digest=chart.digest, what=what)
+        for layer in layers:
             if get_str(layer, "mediaType") in _CHART_LAYERS:
-                blob = get_str(layer, "digest")
-                return digest, require_digest(self.download(f"{base}/blobs/{blob}"), blob, what=what)
+                return digest, self._download_layer(base, layer, what=what)
         raise build_fetch_error(f"{what} in {chart.repository} is not a Helm chart")
+
+    def download_artifact(self, pin: RemoteDirectory) -> tuple[str, bytes]:
+        """Return the digest that pins an OCI artifact, and its only layer. If the pin has a digest, it must match."""
+        base = _build_registry_url(pin.url)
+        digest, layers = self._read_manifest(base, tag=pin.ref or "latest", digest=pin.digest, what=pin.url)
+        if len(layers) != 1:
+            raise build_fetch_error(f"{pin.url} has {len(layers)} layers, not one archive of manifests")
+        return digest, self._download_layer(base, layers[0], what=pin.url)
+
+    def _read_manifest(self, base: str, *, tag: str, digest: str | None, what: str) -> tuple[str, Sequence[JsonObject]]:
+        manifest = self.download(f"{base}/manifests/{digest or tag.replace('+', '_')}", headers=_MANIFEST)
+        digest = digest or digest_bytes(manifest)
+        return digest, get_objects(_parse_json(require_digest(manifest, digest, what=what)), "layers")
+
+    def _download_layer(self, base: str, layer: JsonObject, *, what: str) -> bytes:
+        blob = get_str(layer, "digest")
+        return require_digest(self.download(f"{base}/blobs/{blob}"), blob, what=what)
 
     def _find_archive_url(self, chart: PinnedChart) -> str:
         """Search the index as text: parsing a large one takes many seconds, and the digest decides anyway."""
@@ -136,8 +151,8 @@ class RemoteClient:
         return list(dict.fromkeys(version.decode() for version in re.findall(pattern, index)))
 
 
-def _build_registry_url(repository: str, name: str) -> str:
-    host, _, path = f"{repository.removeprefix('oci://').rstrip('/')}/{name}".partition("/")
+def _build_registry_url(repository: str, name: str = "") -> str:
+    host, _, path = f"{repository.removeprefix('oci://').rstrip('/')}/{name}".rstrip("/").partition("/")
     return f"https://{_DOCKER_HUB.get(host, host)}/v2/{path}"
 
 

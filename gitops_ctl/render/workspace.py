@@ -16,11 +16,9 @@ from gitops_ctl.core.json_value import JsonObject
 from gitops_ctl.documents.files.selection import TreeFile, is_symlink
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.render.errors import build_render_error
-from gitops_ctl.render.trees import FileTree
+from gitops_ctl.render.trees import MAX_BYTES, MAX_FILES, FileTree
 
 REPOSITORY: Final = "repository"
-MAX_FILES: Final = 20_000
-MAX_BYTES: Final = 64 * 2**20
 _MAX_LINKS: Final = 16
 _MAX_DEPTH: Final = 64
 _MAX_PARSED_BYTES: Final = 2**20

@@ -90,6 +90,8 @@ def check_renderers(directory: Path) -> None:
     for name, arguments in ((HELM, ("template", "rendered", ".")), (KUSTOMIZE, ("build", "."))):
         output = subprocess.check_output([find_installed(name), *arguments], cwd=directory, env={"HOME": directory})
         assert b"name: rendered-map\n" in output, name
+    script = "import _gojsonnet; print(_gojsonnet.evaluate_snippet('a', '1 + 1'), end='')"
+    assert subprocess.check_output([sys.executable, "-B", "-c", script]) == b"2\n"
 
 
 def check_chat_services() -> None:

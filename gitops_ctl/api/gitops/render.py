@@ -1,4 +1,4 @@
-"""The `spec.render` section of a Sync: Helm, Kustomize and variable substitution, which run in that order."""
+"""The `spec.render` section of a Sync: Helm, Jsonnet, Kustomize and variable substitution, which run in that order."""
 
 from collections.abc import Mapping
 from typing import Annotated, Literal
@@ -7,7 +7,17 @@ from pydantic import Field
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.base import Model, rule
-from gitops_ctl.api.fields import ATOMIC, CommitId, Digest, DnsLabel, FilePath, GroupName, KindName, SecretRef
+from gitops_ctl.api.fields import (
+    ATOMIC,
+    CommitId,
+    Digest,
+    DirectoryPath,
+    DnsLabel,
+    FilePath,
+    GroupName,
+    KindName,
+    SecretRef,
+)
 
 _Text = Annotated[str, Field(min_length=1, max_length=1024)]
 _Word = Annotated[str, Field(min_length=1, max_length=253, pattern=patterns.PRINTABLE)]
@@ -48,6 +58,36 @@ class PinnedRemote(Model):
         return self.commit is None or self.digest is None
 
 
+class RemoteDirectory(Model):
+    """A directory in another Git repository, at another revision or in an OCI artifact. It stands in for `spec.path`."""
+
+    url: Annotated[str, Field(min_length=1, max_length=1024, pattern=patterns.CHART_REPOSITORY)]
+    """HTTPS URL of the Git repository, or `oci://` and the name of the artifact without a tag."""
+    ref: _Word | None = None
+    """The branch or tag that `render --pin` looks up. It is never followed: only the pin decides what is rendered."""
+    commit: CommitId | None = None
+    """For a Git repository: the commit to use."""
+    digest: Digest | None = None
+    """For an OCI artifact: the digest of its manifest."""
+    path: DirectoryPath = ""
+    """The directory, relative to the root of the repository or artifact."""
+    values_files: _Files = ()
+    """Values files for `helm`, relative to the root of the repository or artifact. All other values win over them."""
+    secret_ref: SecretRef | None = None
+    """Secret with the `host` that it is for, and `username`, `password` or `ca.crt`."""
+
+    @rule(
+        "self.url.startsWith('oci://') ? !has(self.commit) : !has(self.digest)",
+        message="pin a Git repository by commit, and an OCI artifact by digest",
+    )
+    def _has_its_kind_of_pin(self) -> bool:
+        return (self.commit if self.is_artifact else self.digest) is None
+
+    @property
+    def is_artifact(self) -> bool:
+        return self.url.startswith("oci://")
+
+
 class HelmOptions(Model):
     """Renders a chart with `helm template`. The release's namespace is `spec.targetNamespace`."""
 
@@ -67,6 +107,23 @@ class HelmOptions(Model):
     """Kubernetes version in `.Capabilities`. Defaults to the version that the pinned Helm was built for."""
     api_versions: Annotated[tuple[_Word, ...], Field(max_length=256)] = ()
     """API versions to add to `.Capabilities`, such as `monitoring.coreos.com/v1`."""
+
+
+class JsonnetOptions(Model):
+    """Evaluates Jsonnet files, each to an object or a list of objects, and adds these to what `kustomize` builds."""
+
+    files: Annotated[tuple[FilePath, ...], Field(min_length=1, max_length=256)]
+    """The files, relative to the repository root, or to that of `remote`."""
+    libs: Annotated[tuple[DirectoryPath, ...], Field(max_length=32)] = ()
+    """Directories, relative to that root, for imports that are not beside the importing file. A later one wins."""
+    ext_vars: _Strings = Field(default_factory=dict)
+    """Strings for `std.extVar`."""
+    ext_code: _Strings = Field(default_factory=dict)
+    """Expressions for `std.extVar`."""
+    tlas: _Strings = Field(default_factory=dict)
+    """Strings for the arguments of a file that is a function."""
+    tla_code: _Strings = Field(default_factory=dict)
+    """Expressions for the arguments of a file that is a function."""
 
 
 class PatchTarget(Model):
@@ -168,13 +225,17 @@ class ExcludedObjects(Model):
 class Render(Model):
     """Turns the files of a Sync into objects. Any field but an empty `helm` or `kustomize` must be declared in Git."""
 
+    remote: RemoteDirectory | None = None
     helm: HelmOptions | None = None
+    jsonnet: JsonnetOptions | None = None
     kustomize: KustomizeOptions | None = None
     substitute: Substitution | None = None
     labels: _Strings = Field(default_factory=dict)
     """Labels for the metadata of all objects."""
     annotations: _Strings = Field(default_factory=dict)
     """Annotations for the metadata of all objects."""
+    ignore: Annotated[tuple[_Text, ...], Field(max_length=1000)] = ()
+    """Files to leave out of a directory without a kustomization, as the lines of a `.gitops-ctlignore` in it."""
     exclude: Annotated[tuple[ExcludedObjects, ...], Field(max_length=256)] = ()
     """Rendered objects that are neither applied nor pruned."""
     charts: Annotated[tuple[PinnedChart, ...], Field(max_length=64)] = ()
@@ -189,3 +250,12 @@ class Render(Model):
     @rule("has(self.helm) || has(self.kustomize)", message="set helm, kustomize or both")
     def _has_a_program(self) -> bool:
         return self.helm is not None or self.kustomize is not None
+
+    @rule("!has(self.jsonnet) || has(self.kustomize)", message="jsonnet needs kustomize; set kustomize: {}")
+    def _builds_its_jsonnet(self) -> bool:
+        return self.jsonnet is None or self.kustomize is not None
+
+    @property
+    def reads_path(self) -> bool:
+        """False if a remote chart or directory stands in for `spec.path`."""
+        return self.remote is None and (self.helm is None or self.helm.chart is None)

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Final
 
 from gitops_ctl.api.fields import SecretRef
-from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote
+from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, RemoteDirectory
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.cli.history import open_checkout
 from gitops_ctl.device.images.url_policy import AddressRules
@@ -72,6 +72,10 @@ class CheckoutRenderer:
         """Return the charts and URLs that a Sync needs and does not pin, each with its present digest or commit."""
         with self.open_tree(commit) as tree:
             return self._renderer.find_missing_pins(sync, tree, remotes=self._remotes)
+
+    def pin_directory(self, remote: RemoteDirectory) -> RemoteDirectory:
+        """Return a remote directory with its present commit or digest, unless it has one."""
+        return self._remotes.pin_directory(remote)
 
     @contextmanager
     def open_tree(self, commit: str = "") -> Iterator[FileTree]:

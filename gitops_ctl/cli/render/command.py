@@ -95,9 +95,14 @@ def _select_sync(syncs: list[DeclaredSync], name: str) -> Sync:
 
 
 def _print_pins(renderer: CheckoutRenderer, sync: Sync, *, revision: str) -> int:
+    settings = sync.spec.render
+    assert settings is not None
+    helm, pins = settings.helm, dict[str, object]()
+    if settings.remote is not None and (remote := renderer.pin_directory(settings.remote)) != settings.remote:
+        pins["remote"] = remote.to_dict(minimal=True)
+        spec = sync.spec.model_copy(update={"render": settings.model_copy(update={"remote": remote})})
+        sync = sync.model_copy(update={"spec": spec})
     charts, remotes = renderer.find_missing_pins(sync, commit=revision)
-    helm = sync.spec.render.helm if sync.spec.render else None
-    pins: dict[str, object] = {}
     if helm is not None and helm.chart is not None and helm.chart.digest is None:
         pins["helm"] = {"chart": charts.pop(0).to_dict()}
     pins |= {

@@ -44,7 +44,8 @@ def run_program(
     """
 
     def start() -> subprocess.Popen[bytes]:
-        confine_thread(program=program, directory=directory)
+        if program != Path(sys.executable):  # Python cannot start confined, so its module must call this itself
+            confine_thread(program=program, directory=directory)
         pipe = subprocess.PIPE
         argv = (str(program), *arguments)
         return subprocess.Popen(

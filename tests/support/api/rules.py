@@ -359,6 +359,20 @@ SYNC_CASES = (
         cel=True,
     ),
     _sync(
+        "remote",
+        {"render": {"kustomize": {}, "remote": {"url": "oci://registry.example.net/a", "digest": DIGEST}}},
+        {"render": {"kustomize": {}, "remote": {"url": "oci://registry.example.net/a", "commit": COMMIT}}},
+        "an OCI artifact by digest",
+        cel=True,
+    ),
+    _sync(
+        "jsonnet",
+        {"render": {"kustomize": {}, "jsonnet": {"files": ["a.jsonnet"]}}},
+        {"render": {"helm": {}, "jsonnet": {"files": ["a.jsonnet"]}}},
+        "jsonnet needs kustomize",
+        cel=True,
+    ),
+    _sync(
         "decryption",
         {"render": {"kustomize": {}}, "decryption": {"secretRef": {"name": "age"}}},
         {"decryption": {"secretRef": {"name": "age"}}},

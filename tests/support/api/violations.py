@@ -182,6 +182,15 @@ def _a_full_render() -> dict[str, Any]:
         "exclude": [{"group": "apps", "kind": "Deployment", "namespace": "net", "name": "web"}],
         "charts": [chart],
         "remotes": [{"url": "https://git.example.net/base.git", "commit": COMMIT, **secret}],
+        "jsonnet": {
+            **{"files": ["main.jsonnet"], "libs": ["vendor"]},
+            **{name: {"a": "1"} for name in ("extVars", "extCode", "tlas", "tlaCode")},
+        },
+        "remote": {
+            **{"url": "https://git.example.net/base.git", "ref": "v1", "commit": COMMIT, "path": "deploy", **secret},
+            "valuesFiles": ["deploy/small.yaml"],
+        },
+        "ignore": ["/tests/"],
         "hooks": "Skip",
         "randomValues": "CreateOnce",
     }

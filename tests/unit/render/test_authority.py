@@ -146,6 +146,13 @@ def test_a_patch_cannot_change_a_kind_that_its_signer_may_not_change(tmp_path: P
     assert site.commit("adm", widened) == {}
 
 
+@pytest.mark.slow
+def test_an_import_of_jsonnet_is_an_input_like_any_other(tmp_path: Path) -> None:
+    files = {"app/main.jsonnet": "import '../lib/role.libsonnet'", "lib/role.libsonnet": role().removeprefix("---")}
+    site = begin(tmp_path, files, {"kustomize": {}, "jsonnet": {"files": ["app/main.jsonnet"]}})
+    assert site.commit("ann", {"lib/role.libsonnet": role(verb="*").removeprefix("---")}) == {"role": DENIED}
+
+
 def test_a_later_edit_or_a_restart_does_not_approve_the_patch(tmp_path: Path) -> None:
     site = begin(tmp_path, APP)
     text = kustomization("role.yaml", "map.yaml", patches=[WIDEN])

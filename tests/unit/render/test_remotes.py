@@ -7,7 +7,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
+from gitops_ctl.api.base import parse
+from gitops_ctl.api.gitops.render import RemoteDirectory
+from gitops_ctl.cli.render import checkout
 from gitops_ctl.core.canonical import digest_bytes
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
@@ -29,10 +33,12 @@ from tests.support.render.inputs import (
     kustomization,
     make_sync,
     pack,
+    sync_document,
     template,
     write_files,
 )
 from tests.support.render.server import HOST, Server, serve
+from tests.support.runner.cli import run_cli
 
 ARCHIVE = pack(chart("web", {"map.yaml": template("web", ".Values.text")}, values="text: default\n"))
 PASSWORD = "correct-horse"
@@ -174,6 +180,62 @@ def test_a_git_base_stays_at_its_pinned_commit(site: Site, tmp_path: Path) -> No
         assert site.render(settings) == {"base": "old"}
     by_commit = {"app/kustomization.yaml": kustomization(url.replace("main", settings["remotes"][0]["commit"]))}
     assert site.render({"kustomize": {}}, by_commit) == {"base": "old"}
+
+
+@pytest.mark.slow
+def test_a_directory_of_another_repository_stays_at_its_pinned_commit(site: Site, tmp_path: Path) -> None:
+    upstream = RepoBuilder(tmp_path / "served" / "product.git")
+    upstream.commit({"deploy/map.yaml": config_map("map", "old"), "deploy/tests/map.yaml": config_map("test")})
+    upstream.commit(
+        chart("web", {"map.yaml": template("web", "print .Values.a .Values.b")}) | {"small.yaml": "a: x\nb: z"}
+    )
+    with HttpsGitServer(tmp_path / "served", site.certificate, users={"reader": PASSWORD}, host=HOST) as server:
+        remote: Any = {"url": server.url("product.git"), "ref": "main", "secretRef": {"name": "own"}}
+        assert site.fail({"kustomize": {}, "remote": remote}).code is ErrorCode.RENDER_FAILED
+        remote = site.remotes.pin_directory(parse(RemoteDirectory, remote)).to_dict()
+        upstream.commit({"deploy/map.yaml": config_map("map", "new")})
+        settings = {"kustomize": {}, "remote": {**remote, "path": "deploy"}, "ignore": ["/tests/"]}
+        assert site.render(settings, {"app/own.yaml": config_map("not-read")}) == {"map": "old"}
+    remote |= {"path": "web", "valuesFiles": ["small.yaml"]}
+    settings = {"helm": {"valuesFiles": ["own.yaml"]}, "kustomize": {"namePrefix": "a-"}, "remote": remote}
+    assert site.render(settings, {"own.yaml": "b: own"}) == {"a-web": "xown"}
+
+
+def serve_artifact(site: Site, archive: bytes) -> dict[str, Any]:
+    """Return the settings that render it."""
+    manifest = json.dumps({"layers": [{"digest": digest_bytes(archive)}]}).encode()
+    site.server.files = {f"/v2/team/product/manifests/{name}": manifest for name in ("v1", digest_bytes(manifest))}
+    site.server.files[f"/v2/team/product/blobs/{digest_bytes(archive)}"] = archive
+    url = f"{site.server.url.replace('https', 'oci')}/team/product"
+    return {"kustomize": {}, "remote": {"url": url, "ref": "v1", "digest": digest_bytes(manifest)}}
+
+
+def test_an_artifact_must_have_its_pinned_content(site: Site) -> None:
+    archive = pack({"map.yaml": config_map("map"), "more/map.yaml": config_map("more")})
+    settings = serve_artifact(site, archive)
+    site.server.files[f"/v2/team/product/blobs/{digest_bytes(archive)}"] = pack({"map.yaml": config_map("other")})
+    assert site.fail(settings).code is ErrorCode.REMOTE_UNAVAILABLE
+    assert site.render(serve_artifact(site, archive)) == {"map": "1", "more": "1"}
+
+
+@pytest.mark.parametrize(
+    "archive",
+    [pack({"../map.yaml": ""}), pack({"a": "", "a/map.yaml": ""}), pack({"a.yaml": "", "./a.yaml": ""}), ARCHIVE[:-9]],
+    ids=["outside", "file-and-directory", "twice", "cut-off"],
+)
+def test_nothing_is_rendered_from_a_bad_archive(site: Site, archive: bytes) -> None:
+    error = site.fail(serve_artifact(site, archive))
+    assert (error.code, "cannot be unpacked" in error.message) == (ErrorCode.RENDER_FAILED, True)
+
+
+async def test_the_command_prints_the_pin_of_an_artifact(site: Site, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(checkout, "open_user_remotes", lambda: site.remotes)
+    remote = serve_artifact(site, pack({"map.yaml": config_map("map")}))["remote"]
+    write_files(
+        site.root, {"sync.yaml": sync_document({"kustomize": {}, "remote": {"url": remote["url"], "ref": "v1"}})}
+    )
+    done = await run_cli("render", "--pin", cwd=site.root)
+    assert yaml.safe_load(done.out) == {"spec": {"render": {"remote": remote}}}
 
 
 def test_the_programs_reach_no_server(site: Site) -> None:
