@@ -3,12 +3,13 @@
 import os
 import posixpath
 import re
+from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from contextlib import suppress
 from fnmatch import fnmatchcase
 from functools import cached_property
 from pathlib import Path
-from typing import Final
+from typing import Final, NamedTuple
 
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, JsonValue, get_list, get_object, get_objects, get_str
@@ -19,7 +20,14 @@ from gitops_ctl.documents.files.worktree import scan_worktree
 from gitops_ctl.documents.loader import Document, Loaded, load, split_texts
 from gitops_ctl.documents.parsing.yaml_parser import ParseLimits, parse_yaml
 from gitops_ctl.documents.shape import is_encrypted
-from gitops_ctl.migrate.model import APPLICATION, APPLICATION_SET, CONVERTED_KINDS, KUSTOMIZATION, ClusterEntry
+from gitops_ctl.migrate.model import (
+    APPLICATION,
+    APPLICATION_SET,
+    CONVERTED_KINDS,
+    KUSTOMIZATION,
+    ClusterEntry,
+    drop_empty,
+)
 
 _TOOL_MARKER: Final = re.compile(
     rb"""apiVersion["']?\s*:\s*["']?([a-z.]+\.fluxcd\.io|argoproj\.io|fluxcd\.controlplane\.io)/"""
@@ -53,19 +61,31 @@ def match_glob(pattern: str, path: str) -> bool:
     return len(patterns) == len(names) and all(map(fnmatchcase, names, patterns))
 
 
-class Checkout:
-    """Reads a work tree, except the directory that the migration writes."""
+class RepositoryFiles(ABC):
+    """The files of the checkout, or of another source of the former tool.
 
-    def __init__(self, root: Path, *, output: str) -> None:
-        self.root = root
-        self.entries = sorted(scan_worktree(root, excluded={output}))
-        self.files = [item.path for item in self.entries if not is_symlink(item) and (root / item.path).is_file()]
-        self._loaded: dict[str, Loaded] = {}
+    Attributes:
+        files: the documents and renderer files.
+        remote: the `render.remote` that pins them; empty for the checkout.
+    """
 
+    files: list[str]
+    remote: JsonObject = EMPTY
+
+    @abstractmethod
     def read(self, file: str) -> bytes:
-        """Return the content of a file; empty if there is none in the checkout."""
-        path = (self.root / file).resolve()
-        return path.read_bytes() if path.is_file() and path.is_relative_to(self.root.resolve()) else b""
+        """Return the content of a file; empty if there is none."""
+
+    @abstractmethod
+    def has_directory(self, path: str) -> bool: ...
+
+    @abstractmethod
+    def has_file(self, path: str) -> bool: ...
+
+    @property
+    @abstractmethod
+    def all_paths(self) -> tuple[list[str], list[str]]:
+        """All directories and all files, whatever their type, outside hidden directories."""
 
     def read_mapping(self, file: str) -> JsonObject:
         """Return the mapping in a YAML file; empty if it has none. The renderer reports broken files."""
@@ -75,31 +95,9 @@ class Checkout:
             return EMPTY
         return value if isinstance(value, dict) else EMPTY
 
-    def load(self, file: str) -> Loaded:
-        if file not in self._loaded:
-            self._loaded[file] = load(self.read(file), file=file)
-        return self._loaded[file]
-
-    def has_directory(self, path: str) -> bool:
-        return (self.root / path).is_dir()
-
-    def has_file(self, path: str) -> bool:
-        return (self.root / path).is_file()
-
     def list_below(self, directory: str) -> list[str]:
         """Return the documents and renderer files under a directory."""
         return [file for file in self.files if not directory or file.startswith(f"{directory}/")]
-
-    @cached_property
-    def all_paths(self) -> tuple[list[str], list[str]]:
-        """All directories and all files, whatever their type, outside hidden directories."""
-        directories, files = [], []
-        for parent, children, names in os.walk(self.root):
-            children[:] = [name for name in children if not name.startswith(".")]
-            base = Path(parent).relative_to(self.root)
-            directories += [(base / name).as_posix() for name in children]
-            files += [(base / name).as_posix() for name in names]
-        return sorted(directories), sorted(files)
 
     def find_kustomization(self, directory: str) -> str:
         """Return the kustomization file of a directory, or an empty string."""
@@ -117,12 +115,62 @@ class Checkout:
         elif file := self.find_kustomization(path):
             yield file
             for entry in _list_references(self.read_mapping(file)):
-                if (child := join_path(path, entry)) is not None and (self.root / child).exists():
+                if (child := join_path(path, entry)) is not None and (
+                    self.has_file(child) or self.has_directory(child)
+                ):
                     yield from self.walk_inputs(child, seen)
         else:
             depth = path.count("/") + 2 if path else 1
             for child in dict.fromkeys("/".join(file.split("/")[:depth]) for file in self.list_below(path)):
                 yield from self.walk_inputs(child, seen)
+
+
+class Location(NamedTuple):
+    """The directory that a Sync reads."""
+
+    files: RepositoryFiles
+    directory: str
+
+    def build_spec(self, **options: JsonValue) -> dict[str, JsonValue]:
+        """Return the fields of a Sync that name it. `options` are further fields of `render.remote`."""
+        if not self.files.remote:
+            return {"path": self.directory}
+        return {"render": {"remote": drop_empty({**self.files.remote, "path": self.directory, **options})}}
+
+
+class Checkout(RepositoryFiles):
+    """Reads a work tree, except the directory that the migration writes."""
+
+    def __init__(self, root: Path, *, output: str) -> None:
+        self.root = root
+        self.entries = sorted(scan_worktree(root, excluded={output}))
+        self.files = [item.path for item in self.entries if not is_symlink(item) and (root / item.path).is_file()]
+        self._loaded: dict[str, Loaded] = {}
+
+    def read(self, file: str) -> bytes:
+        path = (self.root / file).resolve()
+        return path.read_bytes() if path.is_file() and path.is_relative_to(self.root.resolve()) else b""
+
+    def load(self, file: str) -> Loaded:
+        if file not in self._loaded:
+            self._loaded[file] = load(self.read(file), file=file)
+        return self._loaded[file]
+
+    def has_directory(self, path: str) -> bool:
+        return (self.root / path).is_dir()
+
+    def has_file(self, path: str) -> bool:
+        return (self.root / path).is_file()
+
+    @cached_property
+    def all_paths(self) -> tuple[list[str], list[str]]:
+        directories, files = [], []
+        for parent, children, names in os.walk(self.root):
+            children[:] = [name for name in children if not name.startswith(".")]
+            base = Path(parent).relative_to(self.root)
+            directories += [(base / name).as_posix() for name in children]
+            files += [(base / name).as_posix() for name in names]
+        return sorted(directories), sorted(files)
 
     @cached_property
     def tool_files(self) -> list[str]:
@@ -204,9 +252,21 @@ def find_entries(checkout: Checkout) -> list[ClusterEntry]:
     top = {file for file in files if all(file not in reaches[other] or other in reaches[file] for other in files)}
     flux = sorted({_get_flux_directory(doc) for doc in seeds if doc.file in top and doc.id.group_kind == KUSTOMIZATION})
     outermost = [path for path in flux if not set(flux).intersection(list_parents(path))]
-    argo = tuple(sorted({doc.file for doc in seeds if doc.file in top and doc.id.group_kind != KUSTOMIZATION}))
-    argo = argo or _list_charts_of_applications(checkout)
+    tops = {doc.file for doc in seeds if doc.file in top and doc.id.group_kind != KUSTOMIZATION}
+    unused = _find_unlisted(checkout, {file for file in tops if reaches[file] == {file}}, seeds=files)
+    argo = tuple(sorted(tops - unused)) or _list_charts_of_applications(checkout)
     return [*name_flux_entries(outermost), *([ClusterEntry("argocd", files=argo)] if argo else [])]
+
+
+def _find_unlisted(checkout: Checkout, files: set[str], *, seeds: set[str]) -> set[str]:
+    """Return those that lie among the Applications of a kustomization, but that none lists: they are turned off."""
+    kustomizations = {posixpath.dirname(file) for file in checkout.files if is_renderer_file(file)} if files else ()
+    inputs = {path: set(checkout.walk_inputs(path)) for path in kustomizations if checkout.find_kustomization(path)}
+    return {
+        file
+        for file in files.difference(*inputs.values())
+        if seeds & next((inputs[path] for path in reversed(list_parents(file)) if path in inputs), set())
+    }
 
 
 def name_flux_entries(directories: list[str]) -> list[ClusterEntry]:
@@ -219,10 +279,17 @@ def name_flux_entries(directories: list[str]) -> list[ClusterEntry]:
 
 
 def _list_charts_of_applications(checkout: Checkout) -> tuple[str, ...]:
-    """Return the charts whose templates make Applications, for a repository whose top-level one is not in Git."""
-    marker = re.compile(rb"^kind: Application(Set)?\s*$", re.MULTILINE)
-    templates = (file for file in checkout.tool_files if "templates/" in file and marker.search(checkout.read(file)))
-    charts = (f"{file.rpartition('templates/')[0]}Chart.yaml" for file in templates)
+    """Return the charts that make Applications from templates or values, for a repository without a top-level one."""
+    marker = re.compile(rb"^[ -]*kind: Application(Set)?\s*$", re.MULTILINE)
+    files = (file for file in checkout.tool_files if marker.search(checkout.read(file)))
+    homes = (re.fullmatch(r"(.*/)?(?:templates/.*|values\.yaml)", file) for file in files)
+    charts = [f"{home[1] or ''}Chart.yaml" for home in homes if home]
+    charts += (
+        file
+        for file in checkout.files
+        if posixpath.basename(file) == "Chart.yaml"
+        and any(item.get("name") == "argocd-apps" for item in get_objects(checkout.read_mapping(file), "dependencies"))
+    )
     return tuple(sorted({chart for chart in charts if checkout.has_file(chart)}))
 
 

@@ -3,7 +3,7 @@
 import enum
 import hashlib
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
@@ -163,13 +163,18 @@ def _list_foreign_paths(checkout: Checkout, *, output: str) -> list[str]:
     own = [file for file in checkout.files if _OWN_KIND.search(checkout.read(file))]
     visible = {*own, *(parent for file in (*own, f"{output}/") for parent in list_parents(file))}
     beside_own = {file.rpartition("/")[0] for file in own} - {""}
+    files = (entry.path for entry in checkout.entries if beside_own.isdisjoint(list_parents(entry.path)))
+    return build_ignore_patterns(files, visible=visible)
+
+
+def build_ignore_patterns(files: Iterable[str], *, visible: Collection[str]) -> list[str]:
+    """Return a pattern for the outermost path of each file that is not `visible`, unless a dot hides it anyway."""
     patterns: dict[str, None] = {}
-    for entry in checkout.entries:
-        parents = list_parents(entry.path)
-        hidden = next((path for path in (*parents, entry.path) if path not in visible), "")
-        if hidden and beside_own.isdisjoint(parents) and not hidden.rpartition("/")[2].startswith("."):
+    for file in files:
+        hidden = next((path for path in (*list_parents(file)[1:], file) if path not in visible), "")
+        if hidden and not hidden.rpartition("/")[2].startswith("."):
             escaped = re.sub(r"([*?\[\\])", r"\\\1", hidden)
-            patterns[f"/{escaped}{'' if hidden == entry.path else '/'}"] = None
+            patterns[f"/{escaped}{'' if hidden == file else '/'}"] = None
     return list(patterns)
 
 

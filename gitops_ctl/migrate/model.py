@@ -5,9 +5,9 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Final
 
-from gitops_ctl.api.names import API_VERSION
+from gitops_ctl.api.names import ANNOTATION_APPLY, API_VERSION
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, ObjectId
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_str
 
 KUSTOMIZATION: Final = GroupKind("kustomize.toolkit.fluxcd.io", "Kustomization")
 HELM_RELEASE: Final = GroupKind("helm.toolkit.fluxcd.io", "HelmRelease")
@@ -39,6 +39,7 @@ class MigrateOptions:
         urls: the URLs of this repository; empty if they are unknown.
         branch: the branch that is checked out, if known.
         plain_plugins: Argo CD plugins that only run Kustomize or Helm.
+        variables: values for the variables of Flux that are not readable in Git.
     """
 
     output: str = "gitops-ctl"
@@ -50,6 +51,7 @@ class MigrateOptions:
     kube_version: str = ""
     api_versions: tuple[str, ...] = ()
     plain_plugins: tuple[str, ...] = ()
+    variables: Mapping[str, str] = field(default_factory=dict)
 
     def build_common_spec(self) -> dict[str, JsonValue]:
         """Return the fields that every Sync starts with."""
@@ -119,6 +121,12 @@ class SyncDraft:
             assert isinstance(child, dict)
             section = child
         return section
+
+    def set_apply_mode(self, mode: str, *, target: JsonObject) -> None:
+        """Add a patch that gives the selected objects an apply mode."""
+        text = f"apiVersion: v1\nkind: Any\nmetadata:\n  name: any\n  annotations:\n    {ANNOTATION_APPLY}: {mode}\n"
+        kustomize, patch = self.get_section("render", "kustomize"), dict[str, JsonValue](patch=text, target=target)
+        kustomize["patches"] = [*(item for item in get_list(kustomize, "patches") if item != patch), patch]
 
     def build_document(self, *, namespace: str) -> JsonObject:
         metadata = {"name": self.name, "namespace": namespace}

@@ -1,6 +1,7 @@
 """Pin the remote charts of a Sync. A pin that an earlier run wrote stays, so a second run changes nothing."""
 
 import posixpath
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 
@@ -10,7 +11,7 @@ from gitops_ctl.api.base import parse
 from gitops_ctl.api.gitops.render import PinnedChart
 from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_str
-from gitops_ctl.migrate.checkout import Checkout, join_path
+from gitops_ctl.migrate.checkout import Location, RepositoryFiles, join_path
 from gitops_ctl.migrate.model import SyncDraft
 from gitops_ctl.render.errors import build_fetch_error
 from gitops_ctl.render.pins import is_same_version
@@ -78,9 +79,9 @@ class ChartPinner:
         }
 
 
-def list_needed_charts(checkout: Checkout, draft: SyncDraft) -> list[JsonObject]:
+def list_needed_charts(location: Location, draft: SyncDraft) -> list[JsonObject]:
     """Return the remote charts that a Sync's kustomizations and chart directories name."""
-    render, path = get_object(draft.spec, "render"), get_str(draft.spec, "path")
+    render, (checkout, path) = get_object(draft.spec, "render"), location
     found: list[JsonObject] = []
     if "helm" in render:
         found += () if get_object(render, "helm", "chart") else _list_dependencies(checkout, path, set())
@@ -101,7 +102,7 @@ def list_needed_charts(checkout: Checkout, draft: SyncDraft) -> list[JsonObject]
     return [chart for index, chart in enumerate(found) if chart not in found[:index]]
 
 
-def _list_dependencies(checkout: Checkout, directory: str, seen: set[str]) -> Iterator[JsonObject]:
+def _list_dependencies(checkout: RepositoryFiles, directory: str, seen: set[str]) -> Iterator[JsonObject]:
     """Yield the dependencies that are not vendored, at the versions of the lock file if there is one."""
     seen.add(directory)
 
@@ -112,10 +113,15 @@ def _list_dependencies(checkout: Checkout, directory: str, seen: set[str]) -> It
     locked = read("Chart.lock", "requirements.lock")
     for item in read("Chart.yaml", "requirements.yaml"):
         repository, name, version = get_str(item, "repository"), get_str(item, "name"), str(item.get("version", "*"))
-        charts = checkout.root / directory / "charts"
+        vendored = posixpath.join(directory, "charts", name)
+        archive = re.compile(rf"{re.escape(vendored)}-[v0-9][^/]*\.tgz")
         if repository.startswith("file://"):
             target = join_path(directory, repository.removeprefix("file://"))
             yield from _list_dependencies(checkout, target, seen) if target is not None and target not in seen else ()
-        elif repository and not (charts / name).exists() and not any(charts.glob(f"{name}-[v0-9]*.tgz")):
+        elif (
+            repository
+            and not checkout.has_directory(vendored)
+            and not any(map(archive.fullmatch, checkout.all_paths[1]))
+        ):
             exact = choose_version([get_str(lock, "version") for lock in locked if lock.get("name") == name], version)
             yield {"repository": repository.rstrip("/"), "name": name, "version": exact or version}

@@ -2,25 +2,24 @@
 
 import re
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Final
 
 from gitops_ctl.api.gitops.kinds import parse_sync
 from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote
 from gitops_ctl.api.gitops.sync import Sync
-from gitops_ctl.api.names import ANNOTATION_APPLY
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object, get_objects, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, load_directory
 from gitops_ctl.documents.files.ignore import parse_ignore
-from gitops_ctl.documents.loader import Document, split_texts
-from gitops_ctl.documents.rules.foreign_tools import check_foreign, is_unnamed_hook
-from gitops_ctl.migrate.checkout import parse_text
+from gitops_ctl.documents.loader import Document
+from gitops_ctl.documents.rules.foreign_tools import check_foreign
+from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.migrate.context import ClusterContext
 from gitops_ctl.migrate.files import PENDING_SUFFIX
+from gitops_ctl.migrate.hooks import apply_hooks_as_objects, may_have_hooks, report_hooks
 from gitops_ctl.migrate.model import (
     APPLICATION,
     KUSTOMIZATION,
@@ -61,14 +60,17 @@ class Previewer:
     def preview(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
         """Complete a draft, and return its output including the objects of the former tool, if it can be rendered."""
         self._pin_charts(source, draft)
-        output = None if source.is_blocked else self._render(source, draft)
+        output = None if source.is_blocked else self._render_with_hooks(source, draft)
         if get_list(draft.spec, "render", "charts") or "helm" in get_object(draft.spec, "render"):
-            draft.get_section("render").update(hooks="Skip", randomValues="CreateOnce")
+            draft.get_section("render")["randomValues"] = "CreateOnce"
+        if output is None and "render" in draft.spec and source.id.group_kind != KUSTOMIZATION:
+            draft.get_section("render").setdefault("hooks", "Run")
         if output is not None:
             draft.objects = [item.tree for item in output.documents if not _is_left_to_tool(item)]
             _exclude_tool_objects(draft, output.documents)
             for problem in output.problems:
-                _report_problem(source, draft, problem)
+                _report_problem(source, output, problem)
+            report_hooks(source, output)
             _convert_markers(source, draft)
             _report_renamed_secrets(source, output.documents)
         if source.id.group_kind == APPLICATION and (output is None or _has_waves(draft)):
@@ -103,8 +105,26 @@ class Previewer:
         if chart := get_object(draft.spec, "render", "helm", "chart"):
             draft.get_section("render", "helm")["chart"] = pin(chart)
         if "render" in draft.spec:
-            charts = [pin(chart) for chart in list_needed_charts(self.context.checkout, draft)]
+            charts = [pin(chart) for chart in list_needed_charts(self.context.locate(draft), draft)]
             draft.get_section("render").update(drop_empty({"charts": charts, "remotes": earlier.get("remotes")}))
+
+    def _render_with_hooks(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
+        """Turn hooks on only where there are some, because one invalid object then holds all changes of the Sync."""
+        is_flux, is_plain = source.id.group_kind == KUSTOMIZATION, "render" not in draft.spec
+        if is_flux or is_plain:
+            output = self._render(source, draft)
+            if output is None or not may_have_hooks(output):
+                return output
+        if is_flux:
+            apply_hooks_as_objects(draft)
+            return self._render(source, draft)
+        if is_plain:
+            draft.spec["render"], draft.ignored = {"kustomize": {}, **drop_empty({"ignore": list(draft.ignored)})}, ()
+        mode = draft.get_section("render").setdefault("hooks", "Run")
+        output = self._render(source, draft)
+        if mode == "Run" and output is not None and not may_have_hooks(output):
+            del draft.get_section("render")["hooks"]
+        return output
 
     def _render(self, source: SourceObject, draft: SyncDraft) -> DocumentSet | None:
         try:
@@ -140,19 +160,9 @@ class Previewer:
             return not rules.is_ignored(file) and not file.startswith(f"{self.context.options.output}/")
 
         documents = tuple(item for item in loaded.documents if is_read(item.file))
-        hooks = (item.to_diagnostic(problem) for item in documents for problem in check_foreign(item))
-        problems = (self._explain_unnamed_hook(item) for item in loaded.problems if is_read(item.file))
-        return replace(loaded, documents=documents, problems=(*problems, *hooks))
-
-    def _explain_unnamed_hook(self, problem: Diagnostic) -> Diagnostic:
-        """A hook with `generateName` is left out like any other, so its missing name is no error."""
-        if problem.code is not ErrorCode.GENERATE_NAME:
-            return problem
-        texts = [text for text in split_texts(self.context.checkout.read(problem.file)) if b"generateName" in text]
-        with suppress(ValueError):
-            if all(is_unnamed_hook(parse_text(text)) for text in texts):
-                return replace(problem, code=ErrorCode.NOT_RESOLVED, message="the object is a hook", object=None)
-        return problem
+        foreign = (item.to_diagnostic(problem) for item in documents for problem in check_foreign(item))
+        problems = (item for item in loaded.problems if is_read(item.file))
+        return replace(loaded, documents=documents, problems=(*problems, *foreign), hidden_ids=frozenset())
 
     def _report_unresolved(self, source: SourceObject, draft: SyncDraft) -> None:
         """Block a Sync that would apply a variable whose value is not readable in Git."""
@@ -161,7 +171,7 @@ class Previewer:
         rest = {**get_object(draft.spec, "render"), "substitute": [variables[name] for name in variables.keys() - own]}
         used = _find_variables([draft.spec.get("targetNamespace"), rest]) & self.context.unresolved
         if names := sorted(used | (_find_variables(draft.objects) & own)):
-            text = f"the values of {', '.join(names)} are not readable in Git: commit them in a ConfigMap, or refer to a Secret by name"
+            text = f"the values of {', '.join(names)} are not readable in Git: pass each as --variable NAME=VALUE if it may be committed, or else refer to a Secret by name"
             source.report(Severity.BLOCKED, "", text)
 
 
@@ -195,19 +205,13 @@ def _exclude_tool_objects(draft: SyncDraft, documents: Sequence[Document]) -> No
         _get_render(draft)["exclude"] = [drop_empty(dict(zip(fields, key, strict=True))) for key in sorted(selectors)]
 
 
-def _report_problem(source: SourceObject, draft: SyncDraft, problem: Diagnostic) -> None:
+def _report_problem(source: SourceObject, output: DocumentSet, problem: Diagnostic) -> None:
     if problem.object is not None and is_tool_kind(problem.object.group_kind):
         source.report(Severity.BLOCKED, "", f"{problem.object} cannot be read: {problem.message}")
     elif problem.code is ErrorCode.RENDER_UNSTABLE:
-        text = f"the chart renders {problem.object} differently each time, so it is created once and never updated"
-        source.report(Severity.TODO, "", text)
-    elif problem.code is ErrorCode.NOT_RESOLVED and " hook" in problem.message:
-        _get_render(draft)["hooks"] = "Skip"
-        source.report(
-            Severity.DROPPED,
-            "",
-            f"the hook {problem.object or problem.place} is not run; see whether an upgrade needs it",
-        )
+        if not any(item.id == problem.object and parse_hook(item.tree) for item in output.documents):
+            text = f"the chart renders {problem.object} differently each time, so it is created once and never updated"
+            source.report(Severity.TODO, "", text)
     else:
         source.report(Severity.BLOCKED, "", f"{problem.place}: {problem.message}: {problem.advice}")
 
@@ -235,12 +239,7 @@ def _convert_markers(source: SourceObject, draft: SyncDraft) -> None:
     for obj, part, name, value in _list_markers(draft):
         mode = next((mode for key, word, mode in _APPLY_MODES if (name, value.lower()) == (key, word)), "")
         if mode and source.id.group_kind == KUSTOMIZATION:
-            patch: JsonObject = {
-                "patch": f"apiVersion: v1\nkind: Any\nmetadata:\n  name: any\n  annotations:\n    {ANNOTATION_APPLY}: {mode}\n",
-                "target": {f"{part.removesuffix('s')}Selector": f"{name}={value}"},
-            }
-            patches = get_list(draft.spec, "render", "kustomize", "patches")
-            draft.get_section("render", "kustomize")["patches"] = [*(item for item in patches if item != patch), patch]
+            draft.set_apply_mode(mode, target={f"{part.removesuffix('s')}Selector": f"{name}={value}"})
         elif _WITHOUT_EFFECT.fullmatch(f"{name}: {value}"):
             what = f"{get_str(obj, 'kind')} {get_str(obj, 'metadata', 'name')}"
             source.report(Severity.DROPPED, "", f"{name}: {value} on {what} has no effect")
@@ -256,5 +255,6 @@ def installs_argo(context: ClusterContext, draft: SyncDraft) -> bool:
             for obj in draft.objects
         )
     charts = [get_object(draft.spec, "render", "helm", "chart"), *get_objects(draft.spec, "render", "charts")]
-    kustomization = context.checkout.read(context.checkout.find_kustomization(get_str(draft.spec, "path")))
+    files, directory = context.locate(draft)
+    kustomization = files.read(files.find_kustomization(directory))
     return any(chart.get("name") == "argo-cd" for chart in charts) or b"/argoproj/argo-cd/" in kustomization

@@ -1,18 +1,22 @@
 """Plan a migration: find the clusters of a checkout, convert each, and compare the result with the files."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from contextlib import ExitStack
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
+from gitops_ctl.core.json_value import JsonObject, get_object
 from gitops_ctl.documents.files.renderers import list_parents
+from gitops_ctl.migrate.argo.plugins import find_plain_plugins
 from gitops_ctl.migrate.checkout import Checkout, find_entries, name_flux_entries
 from gitops_ctl.migrate.context import ClusterContext, RenderFunction
 from gitops_ctl.migrate.files import FileChange, plan_files
 from gitops_ctl.migrate.model import KUSTOMIZATION, ClusterEntry, ClusterMigration, Finding, MigrateOptions
 from gitops_ctl.migrate.pins import ChartPinner
 from gitops_ctl.migrate.preview import PinFinder, Previewer
+from gitops_ctl.migrate.remote_files import RemoteOpener
 from gitops_ctl.migrate.walk import ClusterWalk, list_unreached
 from gitops_ctl.render.remotes import RemoteStore
 
@@ -56,13 +60,23 @@ def plan_migration(
             hint="" if unreadable else "pass the directory that Flux reads, or export the Applications into a file",
         )
     clusters, reached = [], set[str]()
-    for entry in entries:
-        context = ClusterContext(checkout, options, tools.render)
-        walk = ClusterWalk(Previewer(context, pinner, tools.find_missing_pins, f"{options.output}/{entry.name}"), entry)
-        clusters.append(walk.run())
-        reached |= walk.list_reached_files()
+    options = replace(options, plain_plugins=(*options.plain_plugins, *find_plain_plugins(checkout)))
+    with ExitStack() as stores:
+        opener = RemoteOpener(tools.remotes, stores)
+        for entry in entries:
+            directory = f"{options.output}/{entry.name}"
+            context = ClusterContext(checkout, options, tools.render, opener, _read_remotes(checkout, directory))
+            walk = ClusterWalk(Previewer(context, pinner, tools.find_missing_pins, directory), entry)
+            clusters.append(walk.run())
+            reached |= walk.list_reached_files()
     findings = () if paths else tuple(list_unreached(checkout, reached))
     return Migration(tuple(clusters), findings, tuple(plan_files(checkout, clusters, options=options, force=force)))
+
+
+def _read_remotes(checkout: Checkout, directory: str) -> list[JsonObject]:
+    files = (f"{directory}/{path.name}" for path in sorted((checkout.root / directory).glob("*.yaml*")))
+    texts = (file for file in files if b"remote:" in checkout.read(file))
+    return [get_object(checkout.read_mapping(file), "spec", "render", "remote") for file in texts]
 
 
 def _choose_entries(checkout: Checkout, paths: Sequence[str]) -> list[ClusterEntry]:

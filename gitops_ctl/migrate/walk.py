@@ -13,7 +13,7 @@ from gitops_ctl.documents.rules.document_rules import check_rules
 from gitops_ctl.documents.schemas.own_kinds import check_own_kind
 from gitops_ctl.migrate.argo.application import apply_project, convert_application
 from gitops_ctl.migrate.argo.application_set import expand_application_set
-from gitops_ctl.migrate.checkout import Checkout
+from gitops_ctl.migrate.checkout import Checkout, join_path
 from gitops_ctl.migrate.context import ClusterContext
 from gitops_ctl.migrate.dependencies import link_drafts, report_blocked_dependencies
 from gitops_ctl.migrate.flux.helm_release import convert_helm_release
@@ -86,7 +86,7 @@ class ClusterWalk:
         )
 
     def _reads_root(self, draft: SyncDraft) -> bool:
-        is_listed = "helm" in get_object(draft.spec, "render") or self._context.checkout.find_kustomization("")
+        is_listed = not _reads_manifests(draft) or self._context.checkout.find_kustomization("")
         return not draft.spec.get("path") and not is_listed
 
     def _validate(self, draft: SyncDraft) -> None:
@@ -141,12 +141,19 @@ class ClusterWalk:
         context, item = self._context, identify(tree, namespace=namespace)
         source = SourceObject(item, tree, declarations, fallback, context.findings, parent)
         first = context.known.setdefault(item, source)
-        is_bootstrap = (item.namespace, item.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE)  # the entry stands for it
         if first is source and item.group_kind in CONVERTED_KINDS:
             self._pending.append(source)
-        elif item.group_kind in CONVERTED_KINDS and not is_bootstrap and first.tree.get("spec") != tree.get("spec"):
+        elif item.group_kind in CONVERTED_KINDS and not self._stands_for(first, source):
             text = f"it is also declared in {first.locate()[0]}; if that is another cluster, migrate each by its path"
             source.report(Severity.BLOCKED, "", text)
+
+    def _stands_for(self, first: SourceObject, second: SourceObject) -> bool:
+        """Return True if a second object of a name adds nothing. An entry stands for the object that maintains it."""
+        if (first.id.namespace, first.id.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE):
+            return True
+        if first.parent is None and first.fallback == f"{join_path('', str(second.peek('source.path')))}/Chart.yaml":
+            return all(draft.is_empty for draft in self._context.drafts if draft.origin == first.id)
+        return first.tree.get("spec") == second.tree.get("spec")
 
     def _get_rank(self, source: SourceObject) -> int:
         """An object goes last if what it refers to may still appear in the output of another."""
@@ -181,22 +188,31 @@ class ClusterWalk:
         output = self._previewer.preview(source, draft)
         if output is not None:
             self._add_output(output, draft)
-        if source.id.group_kind == APPLICATION and installs_argo(self._context, draft):
+        is_lost = output is None and source.is_blocked and self._may_have_applications(source, draft)
+        if source.id.group_kind == APPLICATION and not is_lost and installs_argo(self._context, draft):
             del self._context.findings[findings:]
             draft.objects, source.is_blocked = [], was_blocked and len(source.list_items("sources")) > 1
             source.report(
                 Severity.DROPPED, "", "it installs Argo CD itself, which the switch stops, so it gets no Sync"
             )
 
+    def _may_have_applications(self, source: SourceObject, draft: SyncDraft) -> bool:
+        """Return True if other Applications would be lost with the output of a draft."""
+        checkout = self._context.checkout
+        if not _reads_manifests(draft):
+            return source.fallback.endswith("Chart.yaml")
+        inputs = set(checkout.walk_inputs(get_str(draft.spec, "path")))
+        return any(item.file in inputs and item.id.name != source.id.name for item in checkout.list_converted())
+
     def _add_output(self, output: DocumentSet, draft: SyncDraft) -> None:
         checkout, path = self._context.checkout, get_str(draft.spec, "path")
         namespace = get_str(draft.spec, "targetNamespace") or draft.origin.namespace
         # The output of a chart has no document of its own, so name the template.
         templates = (file for file in checkout.tool_files if path and file.startswith(f"{path}/"))
-        fallback = next(templates, draft.file)
+        fallback, is_remote = next(templates, draft.file), "remote" in get_object(draft.spec, "render")
         for document in output.documents:
             if is_tool_kind(document.id.group_kind) or document.id.group_kind in _REFERABLE:
-                declarations = checkout.find_declarations(document.id, path=path)
+                declarations = [] if is_remote else checkout.find_declarations(document.id, path=path)
                 self._add(
                     document.tree_with_nulls,
                     namespace=namespace,
@@ -228,13 +244,15 @@ class ClusterWalk:
     def list_reached_files(self) -> set[str]:
         """Return the files that declare or patch an object of this cluster, or that one of its Syncs reads."""
         context = self._context
-        paths = {
-            get_str(draft.spec, "path")
-            for draft in context.drafts
-            if "helm" not in get_object(draft.spec, "render") and draft.objects is not None
-        }
+        drafts = (draft for draft in context.drafts if _reads_manifests(draft) and draft.objects is not None)
+        paths = {get_str(draft.spec, "path") for draft in drafts}
         files = {document.file for source in context.known.values() for document in source.declarations[:1]}
         return files.union(*map(context.checkout.walk_inputs, paths))
+
+
+def _reads_manifests(draft: SyncDraft) -> bool:
+    """Return True unless its objects come from a chart or from outside the checkout."""
+    return not get_object(draft.spec, "render").keys() & {"helm", "remote"}
 
 
 def _build_object(kind: GroupKind, name: str, spec: JsonObject) -> JsonObject:

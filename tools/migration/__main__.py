@@ -1,9 +1,10 @@
 """Migrate copies of checkouts, and compare each Sync's objects with those of `kustomize build` and `helm template`.
 
-    python -m tools.migration [--charts DIRECTORY]... [--plain-plugin NAME]... CHECKOUT...
+    python -m tools.migration [--charts DIRECTORY]... [--repository CLONE]... [OPTIONS OF MIGRATE] CHECKOUT...
 
 No server is contacted. A remote chart is packed from its source below a `--charts` directory, under the requested
-version. Hooks and the objects of the former tool are left out on both sides, and of an object that a chart renders
+version. Another repository or revision is read from the clone or checkout that has its URL as a remote. The objects of
+the former tool, and hooks that no install or upgrade runs, are left out on both sides. Of an object that a chart renders
 randomly only the name is compared. The exit code is 1 if an object differs.
 """
 
@@ -13,26 +14,35 @@ import shutil
 import sys
 import tempfile
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
 import yaml
 
 from gitops_ctl.api.gitops.kinds import parse_sync
-from gitops_ctl.api.names import ANNOTATION_APPLY
+from gitops_ctl.api.names import ANNOTATION_APPLY, ANNOTATION_DEPENDS_ON, ANNOTATION_HOOK
 from gitops_ctl.app.registry import register_domains
-from gitops_ctl.cli.migrate.command import build_tools, describe_repository
+from gitops_ctl.cli.migrate.command import build_tools, describe_repository, parse_variables
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.document_set import load_directory
+from gitops_ctl.documents.rules.hooks import RUN_EVENTS, list_hook_events
 from gitops_ctl.migrate.files import write_files
-from gitops_ctl.migrate.model import ClusterMigration, MigrateOptions, Severity, SyncDraft, identify, is_tool_kind
+from gitops_ctl.migrate.model import (
+    KUSTOMIZATION,
+    ClusterMigration,
+    MigrateOptions,
+    Severity,
+    SyncDraft,
+    identify,
+    is_tool_kind,
+)
 from gitops_ctl.migrate.run import RenderTools, plan_migration
 from gitops_ctl.sync.drift.diff import diff_objects
-from tools.migration.charts import UNREACHABLE, LocalChartStore, find_chart_sources
+from tools.migration.charts import UNREACHABLE, LocalChartStore, find_chart_sources, find_repositories
 from tools.migration.reference import NoReferenceError, ReferenceBuilder, Tree
-
-_HOOKS = ("helm.sh/hook", "argocd.argoproj.io/hook")
 
 
 class Verdict(enum.StrEnum):
@@ -51,16 +61,21 @@ class Verdict(enum.StrEnum):
 Result = tuple[Verdict, str, str]
 
 
-def compare_checkout(checkout: Path, *, sources: dict[str, Path], plugins: tuple[str, ...] = ()) -> list[Result]:
+def compare_checkout(
+    checkout: Path, *, sources: dict[str, Path], clones: Sequence[Path] = (), options: MigrateOptions | None = None
+) -> list[Result]:
     """Return the verdict, the object and the detail for everything that `migrate` finds."""
     urls, branch = describe_repository(checkout)
-    options = MigrateOptions(urls=tuple(urls), branch=branch, plain_plugins=plugins)
+    options = options or MigrateOptions()
+    options = replace(options, urls=(*urls, *options.urls), branch=branch)
     with tempfile.TemporaryDirectory() as scratch:
         ours, theirs = (
             Path(shutil.copytree(checkout, Path(scratch, name), symlinks=True, ignore=shutil.ignore_patterns(".git")))
             for name in ("ours", "theirs")
         )
-        charts = LocalChartStore(Path(scratch, "remotes"), sources=sources)
+        charts = LocalChartStore(
+            Path(scratch, "remotes"), sources=sources, repositories=find_repositories([*clones, checkout])
+        )
         tools = build_tools(ours, charts)
         try:
             migration = plan_migration(ours, paths=(), options=options, tools=tools)
@@ -71,21 +86,30 @@ def compare_checkout(checkout: Path, *, sources: dict[str, Path], plugins: tuple
         return [
             result
             for cluster in migration.clusters
-            for result in _compare_cluster(cluster, ours, tools, ReferenceBuilder(theirs, charts))
+            for result in _compare_cluster(
+                cluster, ours, tools, ReferenceBuilder(theirs, charts, variables=options.variables)
+            )
         ]
 
 
 def _compare_cluster(
     cluster: ClusterMigration, root: Path, tools: RenderTools, reference: ReferenceBuilder
 ) -> Iterator[Result]:
-    blocked = {item.object: item.message for item in cluster.findings if item.severity is Severity.BLOCKED}
+    # The last message of an object counts, so a missing local copy hides no other cause.
+    findings = sorted(cluster.findings, key=lambda item: UNREACHABLE not in item.message)
+    blocked = {item.object: item.message for item in findings if item.severity is Severity.BLOCKED}
     for draft in (draft for draft in cluster.drafts if not draft.is_blocked):
         sync = parse_sync(yaml.safe_load((root / cluster.directory / f"{draft.name}.yaml").read_text()))
         output = tools.render(root, sync) if sync.spec.render else load_directory(root, path=sync.spec.path)
         has_chart = sync.spec.render is not None and sync.spec.render.random_values == "CreateOnce"
         try:
             differences = list(
-                _list_differences([item.tree for item in output.documents], reference.build(draft), has_chart=has_chart)
+                _list_differences(
+                    [item.tree for item in output.documents],
+                    reference.build(draft),
+                    has_chart=has_chart,
+                    has_hooks=draft.origin.group_kind != KUSTOMIZATION,
+                )
             )
         except NoReferenceError as error:
             yield Verdict.NO_REFERENCE, str(draft.origin), str(error)
@@ -110,28 +134,46 @@ def _classify_blocked(message: str, draft: SyncDraft | None, reference: Referenc
     return Verdict.BLOCKED
 
 
-def _list_differences(ours: Iterable[Any], theirs: Iterable[Tree], *, has_chart: bool) -> Iterator[str]:
+def _list_differences(
+    ours: Iterable[Any], theirs: Iterable[Tree], *, has_chart: bool, has_hooks: bool
+) -> Iterator[str]:
     actual = {identify(obj): obj for obj in ours}
-    expected = {identify(obj): obj for obj in map(_drop_nulls, theirs) if _is_applied(obj)}
+    applied = (obj for obj in map(_drop_nulls, theirs) if _is_applied(obj, has_hooks=has_hooks))
+    # An ordinary object stands for a hook of its name.
+    ordered = sorted(applied, key=lambda obj: not list_hook_events(obj))
+    expected = dict[ObjectId, Tree]()
+    for obj in ordered:
+        if prefix := obj["metadata"].pop("generateName", "") if list_hook_events(obj) else "":
+            names = (item.name for item in actual if item not in expected and item.kind == obj["kind"])
+            obj["metadata"].setdefault("name", next((name for name in names if name[:-5] == prefix), prefix))
+        expected[identify(obj)] = obj
     yield from (f"{item} is only on one side" for item in sorted(actual.keys() ^ expected.keys()))
     for item in sorted(actual.keys() & expected.keys()):
         obj = _drop_nulls(actual[item])
+        annotations = obj["metadata"].get("annotations", {})
+        mark = annotations.pop(ANNOTATION_HOOK, "")
+        if has_hooks and bool(mark) != bool(list_hook_events(expected[item])):
+            yield f"{item} is a hook only on one side"
+        if mark == "Random":
+            continue
+        if mark:
+            annotations.pop(ANNOTATION_DEPENDS_ON, None)
         # `migrate` adds an apply mode to objects with random values, and where Flux had one.
-        if ANNOTATION_APPLY in obj["metadata"].get("annotations", {}):
-            if has_chart:
-                continue
-            del obj["metadata"]["annotations"][ANNOTATION_APPLY]
+        if annotations.pop(ANNOTATION_APPLY, "") and has_chart:
+            continue
+        for side in (obj, expected[item]):  # Kustomize drops an empty mapping here, as the API server does
+            side["metadata"] = {"annotations": {}, "labels": {}, **side["metadata"]}
         if pointers := [change.pointer for change in diff_objects(obj, expected[item])]:
             yield f"{item}: {', '.join(pointers[:3])}"
 
 
-def _is_applied(obj: Tree) -> bool:
-    annotations, labels = (obj["metadata"].get(part, {}) for part in ("annotations", "labels"))
+def _is_applied(obj: Tree, *, has_hooks: bool) -> bool:
+    labels, events = obj["metadata"].get("labels", {}), list_hook_events(obj) if has_hooks else frozenset()
     is_flux = (labels.get("app.kubernetes.io/part-of"), labels.get("app.kubernetes.io/instance")) == (
         "flux",
         "flux-system",
     )
-    return not (is_flux or is_tool_kind(identify(obj).group_kind) or any(name in annotations for name in _HOOKS))
+    return not (is_flux or is_tool_kind(identify(obj).group_kind) or (events and not events & RUN_EVENTS))
 
 
 def _drop_nulls(value: Any) -> Any:
@@ -144,12 +186,19 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("checkouts", nargs="+", type=Path)
     parser.add_argument("--charts", action="append", type=Path, default=[])
-    parser.add_argument("--plain-plugin", action="append", default=[])
+    parser.add_argument("--repository", action="append", type=Path, default=[])
+    for name in ("--url", "--plain-plugin", "--variable"):
+        parser.add_argument(name, action="append", default=[])
     arguments = parser.parse_args()
     register_domains()
     sources, total = find_chart_sources(arguments.charts), Counter[Verdict]()
+    options = MigrateOptions(
+        urls=tuple(arguments.url),
+        plain_plugins=tuple(arguments.plain_plugin),
+        variables=parse_variables(arguments.variable),
+    )
     for checkout in arguments.checkouts:
-        results = compare_checkout(checkout, sources=sources, plugins=tuple(arguments.plain_plugin))
+        results = compare_checkout(checkout, sources=sources, clones=arguments.repository, options=options)
         counts = Counter(verdict for verdict, _, _ in results)
         total += counts
         print(f"{checkout.name}: {', '.join(f'{count} {verdict}' for verdict, count in sorted(counts.items()))}")

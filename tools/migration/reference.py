@@ -1,20 +1,25 @@
 """What Flux and Argo CD would apply, from bare `kustomize build` and `helm template`.
 
-The settings are read from the former tool's objects, not from the Sync. Only the directory, the chart version and the
+The settings are read from the former tool's objects, not from the Sync. Only the directory, the pins and the
 Applications of an ApplicationSet are taken from the migration.
 """
 
+import io
+import json
 import re
 import shutil
 import subprocess
+import tarfile
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.local.programs.renderers import locate_renderer
 from gitops_ctl.migrate.model import SyncDraft
 from tools.migration.charts import LocalChartStore
@@ -37,7 +42,7 @@ for _tag in ("timestamp", "value"):
 
 
 def parse_objects(text: str) -> list[Tree]:
-    documents = [item for item in yaml.load_all(text, _Loader) if item]
+    documents = [item for item in yaml.load_all(text, _Loader) if isinstance(item, dict) and "kind" in item]
     return [
         obj
         for item in documents
@@ -55,8 +60,8 @@ def _run(program: str, *arguments: str) -> str:
 class ReferenceBuilder:
     """Builds in a scratch copy of a checkout, which it edits and restores. Remote bases are never requested."""
 
-    def __init__(self, root: Path, charts: LocalChartStore) -> None:
-        self._root, self._charts = root, charts
+    def __init__(self, root: Path, charts: LocalChartStore, *, variables: Mapping[str, str]) -> None:
+        self._root, self._charts, self._variables = root, charts, variables
         self._outputs: dict[SyncDraft, list[Tree]] = {}
 
     def build(self, draft: SyncDraft) -> list[Tree]:
@@ -73,6 +78,21 @@ class ReferenceBuilder:
             self._outputs[draft] = build(draft, spec)
         return self._outputs[draft]
 
+    def _locate(self, draft: SyncDraft) -> Path:
+        """Return the directory of a draft. A remote commit is unpacked beside the checkout."""
+        remote = get_object(draft.spec, "render", "remote")
+        if not remote:
+            return self._root / get_str(draft.spec, "path")
+        root = self._root.with_name(commit := get_str(remote, "commit"))
+        if not root.exists():
+            try:
+                archive = self._charts.run_git(get_str(remote, "url"), "archive", commit)
+            except GitopsError as error:
+                raise NoReferenceError(error.message) from error
+            with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+                tar.extractall(root, (member for member in tar if member.isfile()))
+        return root / get_str(remote, "path")
+
     def _find_data(self, reference: Tree, namespace: str) -> Tree:
         wanted = (reference["kind"], namespace, reference["name"])
         objects = (obj for output in self._outputs.values() for obj in output)
@@ -87,10 +107,10 @@ class ReferenceBuilder:
             name: spec[name] for name in ("namePrefix", "nameSuffix", "patches", "images", "components") if name in spec
         }
         edits |= {"namespace": spec["targetNamespace"]} if "targetNamespace" in spec else {}
-        text = self._kustomize(self._root / str(draft.spec.get("path", "")), edits, draft)
+        text = self._kustomize(self._locate(draft), edits, draft)
         variables: Tree = {}
         for reference in spec.get("postBuild", {}).get("substituteFrom", ()):
-            variables |= self._find_data(reference, draft.origin.namespace)
+            variables |= self._find_data(reference, draft.origin.namespace) or self._variables
         variables |= spec.get("postBuild", {}).get("substitute", {})
 
         def substitute(part: str) -> str:
@@ -111,6 +131,9 @@ class ReferenceBuilder:
         ]
         flags = [f"--namespace={target or origin.namespace}"]
         flags += [] if spec.get("install", {}).get("crds") == "Skip" else ["--include-crds"]
+        flags += (
+            ["--no-hooks"] if all(spec.get(step, {}).get("disableHooks") for step in ("install", "upgrade")) else []
+        )
         text = self._template(draft, name, [*values, yaml.safe_dump(spec.get("values", {}))], flags)
         for renderer in spec.get("postRenderers", ()):
             with tempfile.TemporaryDirectory() as directory:
@@ -121,8 +144,9 @@ class ReferenceBuilder:
     def _build_argo(self, draft: SyncDraft, spec: Tree) -> list[Tree]:
         if "source" not in spec:
             raise NoReferenceError("this tool does not build Applications with several sources")
-        source, directory = spec["source"], self._root / str(draft.spec.get("path", ""))
-        if "chart" in source or (directory / "Chart.yaml").exists():
+        source, directory = spec["source"], self._locate(draft)
+        has_kustomization = any((directory / name).exists() for name in _NAMES)
+        if "chart" in source or ((directory / "Chart.yaml").exists() and ("helm" in source or not has_kustomization)):
             helm = source.get("helm", {})
             flags = [f"--namespace={spec.get('destination', {}).get('namespace') or 'default'}"]
             flags += [] if helm.get("skipCrds") else ["--include-crds"]
@@ -130,15 +154,32 @@ class ReferenceBuilder:
             values = [(directory / name).read_text() for name in helm.get("valueFiles", ())]
             values += [yaml.safe_dump(helm["valuesObject"]) if "valuesObject" in helm else helm.get("values", "")]
             return parse_objects(self._template(draft, helm.get("releaseName") or draft.origin.name, values, flags))
-        if any((directory / name).exists() for name in _NAMES):
+        if has_kustomization:
             return parse_objects(self._kustomize(directory, source.get("kustomize", {}), draft))
-        files = directory.glob("**/*" if source.get("directory", {}).get("recurse") else "*")
-        return [
-            obj
+        options = source.get("directory", {})
+        files = directory.glob("**/*" if options.get("recurse") else "*")
+        texts = (
+            self._evaluate(file, directory, options.get("jsonnet", {}))
+            if file.suffix == ".jsonnet"
+            else file.read_text()
             for file in files
-            if file.suffix in (".yaml", ".yml", ".json")
-            for obj in parse_objects(file.read_text())
-        ]
+            if file.suffix in (".yaml", ".yml", ".json", ".jsonnet")
+        )
+        return [obj for text in texts for obj in parse_objects(text)]
+
+    def _evaluate(self, file: Path, directory: Path, options: Tree) -> str:
+        import _gojsonnet  # noqa: PLC0415 - it starts Go's runtime
+
+        variables = {
+            f"{prefix}_{suffix}": {
+                item["name"]: item["value"] for item in options.get(name, ()) if bool(item.get("code")) is is_code
+            }
+            for name, prefix in (("extVars", "ext"), ("tlas", "tla"))
+            for suffix, is_code in (("vars", False), ("codes", True))
+        }
+        libraries = [str(directory), *(str(self._root / path) for path in options.get("libs", ()))]
+        value = json.loads(_gojsonnet.evaluate_file(str(file), jpathdir=libraries, **variables))
+        return yaml.safe_dump_all(value if isinstance(value, list) else [value])
 
     def _template(self, draft: SyncDraft, release: str, values: list[str], flags: list[str]) -> str:
         render: Any = draft.spec["render"]
@@ -148,7 +189,7 @@ class ReferenceBuilder:
                 chart = chart.with_suffix(".tgz")
                 chart.write_bytes(self._charts.pack(pin["name"], pin["version"]))
             else:
-                shutil.copytree(self._root / str(draft.spec["path"]), chart)
+                shutil.copytree(self._locate(draft), chart)
             for pin in render.get("charts", ()):
                 (chart / "charts").mkdir(exist_ok=True)
                 (chart / "charts" / f"{pin['name']}.tgz").write_bytes(self._charts.pack(pin["name"], pin["version"]))

@@ -41,7 +41,10 @@ _DEFAULTS = MigrateOptions()
 @click.option("--kube-version", default="", help="Kubernetes version that charts see.")
 @click.option("--api-version", "api_versions", multiple=True, help="An additional API version that charts see.")
 @click.option("--plain-plugin", "plugins", multiple=True, help="An Argo CD plugin that only runs Kustomize or Helm.")
-@click.option("--offline", is_flag=True, help="Contact no chart repository and no remote base.")
+@click.option(
+    "--variable", "variables", multiple=True, help="NAME=VALUE of a Flux variable that is not in Git. It is committed."
+)
+@click.option("--offline", is_flag=True, help="Contact no chart repository, registry or other Git repository.")
 @click.option("--dry-run", is_flag=True, help="Write no file.")
 @click.option("--force", is_flag=True, help="Also replace edited Syncs, and extend ignore files that you wrote.")
 @output_option
@@ -57,6 +60,7 @@ def migrate(  # noqa: PLR0913 - one parameter per option
     kube_version: str,
     api_versions: tuple[str, ...],
     plugins: tuple[str, ...],
+    variables: tuple[str, ...],
     offline: bool,
     dry_run: bool,
     force: bool,
@@ -74,6 +78,7 @@ def migrate(  # noqa: PLR0913 - one parameter per option
     remotes, branch = describe_repository(root)
     output_directory = _resolve_output(root, into)
     options = MigrateOptions(output_directory, *names, (*urls, *remotes), branch, kube_version, api_versions, plugins)
+    options = replace(options, variables=parse_variables(variables))
     tools = build_tools(root, replace(open_user_remotes(), is_offline=offline))
     entries = [_resolve_entry(root, path) for path in paths]
     migration = plan_migration(root, paths=entries, options=options, tools=tools, force=force)
@@ -93,6 +98,13 @@ def build_tools(root: Path, remotes: RemoteStore) -> RenderTools:
         renderer.find_missing_pins,
         remotes,
     )
+
+
+def parse_variables(texts: Sequence[str]) -> dict[str, str]:
+    """Return the values of `--variable` by name."""
+    if not all(re.match(r"[A-Za-z_]\w*=", text) for text in texts):
+        raise Refused("a --variable has no name", code=ErrorCode.USAGE, hint="write it as NAME=VALUE")
+    return {name: value for name, _, value in (text.partition("=") for text in texts)}
 
 
 def _require_name(name: str) -> str:

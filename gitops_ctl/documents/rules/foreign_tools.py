@@ -6,7 +6,7 @@ from typing import Final
 
 from gitops_ctl.api.names import ANNOTATION_APPLY
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.json_value import JsonValue, get_object
+from gitops_ctl.core.json_value import get_object
 from gitops_ctl.documents.document_set import is_rendered_file
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.pointer import format_pointer
@@ -44,13 +44,6 @@ def check_foreign(document: Document) -> Iterator[ObjectDiagnostic]:
         yield ObjectDiagnostic(
             ErrorCode.NOT_RESOLVED, "the document is a ytt template: its #@ comments are code", hint=hint
         )
-
-
-def is_unnamed_hook(obj: JsonValue) -> bool:
-    """Return True for a hook that has `generateName` instead of a name."""
-    metadata = get_object(obj, "metadata") if isinstance(obj, Mapping) else {}
-    is_hook = any(name.endswith("/hook") for name in get_object(metadata, "annotations").keys() & _FOREIGN_ANNOTATIONS)
-    return is_hook and "generateName" in metadata and "name" not in metadata
 
 
 def _is_ytt_template(document: Document) -> bool:

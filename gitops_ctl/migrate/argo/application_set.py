@@ -1,4 +1,4 @@
-"""Evaluate an ApplicationSet whose generators need nothing but the checkout: list, Git and matrix."""
+"""Evaluate an ApplicationSet whose generators need nothing but Git: list, Git and matrix."""
 
 import json
 import posixpath
@@ -30,7 +30,7 @@ _GO_EVALUATOR: Final = """{{- $input := .Files.Get "input.json" | fromJson }}{{ 
 
 
 class _UnsupportedError(Exception):
-    """A generator or template needs more than the checkout."""
+    """A generator or template needs more than Git."""
 
 
 def expand_application_set(context: ClusterContext, source: SourceObject) -> list[JsonObject]:
@@ -47,7 +47,7 @@ def expand_application_set(context: ClusterContext, source: SourceObject) -> lis
                     {"apiVersion": f"{APPLICATION.group}/v1alpha1", "kind": APPLICATION.kind, **application}
                 )
         except (_UnsupportedError, ValueError) as error:
-            source.report(Severity.BLOCKED, path, f"the generator cannot be evaluated from this checkout: {error}")
+            source.report(Severity.BLOCKED, path, f"the generator cannot be evaluated from Git: {error}")
     source.take("goTemplateOptions")
     source.report_unread()
     if applications:
@@ -90,9 +90,10 @@ class _Evaluator:
         return parameters if self._is_go else dict(_flatten(parameters))
 
     def _generate_from_git(self, settings: JsonObject) -> list[JsonObject]:
-        checkout = self._context.checkout
-        if problem := self._context.check_repository(get_str(settings, "repoURL"), get_str(settings, "revision")):
-            raise _UnsupportedError(problem)
+        try:
+            checkout = self._context.open_source(get_str(settings, "repoURL"), get_str(settings, "revision"))
+        except GitopsError as error:
+            raise _UnsupportedError(f"{error.message}; pass --url if its repoURL is this repository") from error
         rows: list[JsonObject] = [
             self._describe_path(settings, path, file="")
             for path in checkout.all_paths[0]

@@ -5,9 +5,9 @@ import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 
-from gitops_ctl.core.json_value import JsonObject, JsonValue, get_str
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_object
 from gitops_ctl.documents.files.selection import is_document_name
-from gitops_ctl.migrate.checkout import join_path, parse_text
+from gitops_ctl.migrate.checkout import Location, RepositoryFiles, join_path, parse_text
 from gitops_ctl.migrate.context import ClusterContext
 from gitops_ctl.migrate.helm_values import build_inline_values, set_value
 from gitops_ctl.migrate.model import Severity, SyncDraft, drop_empty
@@ -29,55 +29,84 @@ def convert_source(context: ClusterContext, source: SourceObject, at: str, *, sp
         draft = context.add_draft(source, name=name, spec=spec)
         repository = (url if "://" in url else f"oci://{url}").rstrip("/")
         pin = {"repository": repository, "name": chart, "version": revision or "*"}
-        draft.get_section("render")["helm"] = {"chart": pin, **_convert_helm(context, source, at, directory=None)}
+        _get_helm(draft)["chart"] = pin
+        _convert_helm(context, source, at, draft)
     else:
-        if problem := context.check_repository(url, revision):
-            source.report(Severity.BLOCKED, f"{at}.repoURL", problem)
-        directory = None if problem else context.resolve_directory(source, f"{at}.path", path)
-        if directory is None:
+        files = _resolve_repository(context, source, at)
+        location = None if files is None else context.resolve_directory(source, f"{at}.path", files, path)
+        if location is None:
             source.take(at)
             return None
-        draft = context.add_draft(source, name=name, spec={"path": directory, **spec})
+        draft = context.add_draft(source, name=name, spec={**location.build_spec(), **spec})
         _convert_directory(context, source, at, draft)
     source.report_unread(below=at, severity=Severity.BLOCKED)  # each of these fields changes the objects
     return draft
 
 
+def _resolve_repository(context: ClusterContext, source: SourceObject, at: str) -> RepositoryFiles | None:
+    url, revision = source.take_text(f"{at}.repoURL"), source.take_text(f"{at}.targetRevision")
+    return context.resolve_source(source, f"{at}.repoURL", url, revision)
+
+
 def _convert_directory(context: ClusterContext, source: SourceObject, at: str, draft: SyncDraft) -> None:
-    checkout, directory = context.checkout, get_str(draft.spec, "path")
-    if (
-        source.peek(f"{at}.plugin") is not None
-        and source.take_text(f"{at}.plugin.name") not in context.options.plain_plugins
-    ):
-        text = "plugins are not run: commit the output, or pass --plain-plugin NAME if it only runs Kustomize or Helm"
-        source.report(Severity.BLOCKED, f"{at}.plugin", text)
+    files, directory = location = context.locate(draft)
+    has_chart = files.has_file(posixpath.join(directory, "Chart.yaml"))
+    has_kustomization = bool(files.find_kustomization(directory))
+    if source.peek(f"{at}.plugin") is not None:
+        if source.take_text(f"{at}.plugin.name") not in context.options.plain_plugins:
+            text = (
+                "plugins are not run: commit the output, or pass --plain-plugin NAME if it only runs Kustomize or Helm"
+            )
+            source.report(Severity.BLOCKED, f"{at}.plugin", text)
+        elif has_chart and has_kustomization:
+            text = "the plugin may run both Helm and Kustomize here: list the chart in the kustomization's helmCharts"
+            source.report(Severity.BLOCKED, f"{at}.plugin", text)
     for name in (".argocd-source.yaml", f".argocd-source-{source.id.name}.yaml"):
-        if checkout.has_file(file := posixpath.join(directory, name)):
+        if files.has_file(file := posixpath.join(directory, name)):
             source.report(Severity.BLOCKED, f"{at}.path", f"move the overrides in {file} into the Application")
+    # As in Argo CD, a kustomization wins over a chart unless the Application has options for Helm.
     is_plain = bool(source.peek(f"{at}.directory"))
-    is_chart = checkout.has_file(posixpath.join(directory, "Chart.yaml")) and not source.peek(f"{at}.kustomize")
-    if is_chart and not is_plain:
-        draft.get_section("render")["helm"] = _convert_helm(context, source, at, directory=directory)
-    elif checkout.find_kustomization(directory) and not is_plain:
+    if has_chart and not is_plain and (not has_kustomization or source.peek(f"{at}.helm") is not None):
+        _convert_helm(context, source, at, draft)
+    elif has_kustomization and not is_plain:
         draft.get_section("render")["kustomize"] = _convert_kustomize(source, f"{at}.kustomize")
     else:
-        draft.ignored = _list_ignored(context, source, at, directory)
+        _convert_manifests(source, at, draft, location)
 
 
-def _list_ignored(context: ClusterContext, source: SourceObject, at: str, directory: str) -> tuple[str, ...]:
-    """Return the ignore patterns that make a Sync read the same files as Argo CD."""
-    recurses = source.take(f"{at}.directory.recurse")
+def _convert_manifests(source: SourceObject, at: str, draft: SyncDraft, location: Location) -> None:
+    """Make a Sync read the same files of a directory as Argo CD."""
+    (files, directory), recurses = location, source.take(f"{at}.directory.recurse")
     include, exclude = (source.take_text(f"{at}.directory.{name}") for name in ("include", "exclude"))
-    prefix, patterns = f"{directory}/" if directory else "", dict[str, None]()
-    for file in (path.removeprefix(prefix) for path in context.checkout.all_paths[1] if path.startswith(prefix)):
+    prefix, patterns, programs = f"{directory}/" if directory else "", dict[str, None](), list[JsonValue]()
+    for file in (path.removeprefix(prefix) for path in files.all_paths[1] if path.startswith(prefix)):
         is_wanted = (not include or _match_braces(include, file)) and not _match_braces(exclude, file)
         if "/" in file and not recurses:
             patterns |= {"/*/": None} if is_document_name(file) else {}
         elif file.endswith(".jsonnet") and is_wanted:
-            source.report(Severity.BLOCKED, f"{at}.path", "Jsonnet is not evaluated: commit its output")
+            programs.append(f"{prefix}{file}")
         elif is_document_name(file) and not is_wanted:
             patterns["/" + re.sub(r"([*?\[\\])", r"\\\1", file)] = None
-    return tuple(patterns)
+    jsonnet = _convert_jsonnet(source, f"{at}.directory.jsonnet", directory)
+    if programs or files.remote:
+        options = drop_empty({"jsonnet": programs and {"files": programs, **jsonnet}, "ignore": list(patterns)})
+        draft.get_section("render").update(options, kustomize={})
+    else:
+        draft.ignored = tuple(patterns)
+
+
+def _convert_jsonnet(source: SourceObject, at: str, directory: str) -> dict[str, JsonValue]:
+    libraries = [join_path("", path) for path in source.take_texts(f"{at}.libs")]
+    options: dict[str, JsonValue] = {"libs": [directory, *libraries]}
+    for name, code_name in (("extVars", "extCode"), ("tlas", "tlaCode")):
+        items = source.list_items(f"{at}.{name}")
+        for key, is_code in ((name, False), (code_name, True)):
+            options[key] = {
+                source.take_text(f"{item}.name"): _expand_variables(source, f"{item}.value")
+                for item in items
+                if bool(source.take(f"{item}.code")) is is_code
+            }
+    return drop_empty(options)
 
 
 def _match_braces(pattern: str, file: str) -> bool:
@@ -112,13 +141,11 @@ def _parse_image(text: str) -> JsonObject:
     return drop_empty({"name": old or name, "newName": name if old else "", "newTag": tag, "digest": digest})
 
 
-def _convert_helm(
-    context: ClusterContext, source: SourceObject, at: str, *, directory: str | None
-) -> dict[str, JsonValue]:
+def _convert_helm(context: ClusterContext, source: SourceObject, at: str, draft: SyncDraft) -> None:
     helm = f"{at}.helm"
     options: dict[str, JsonValue] = {
         "releaseName": source.take_text(f"{helm}.releaseName") or source.id.name,
-        "valuesFiles": _convert_value_files(context, source, helm, directory=directory),
+        "valuesFiles": _convert_value_files(context, source, helm, draft),
         **{name: source.take(f"{helm}.{name}") for name in ("skipCrds", "kubeVersion", "apiVersions")},
     }
     for unneeded in ("version", "skipTests", "passCredentials"):
@@ -135,7 +162,7 @@ def _convert_helm(
             text = "a parameter with an index replaces the whole list of a values file: compare the output"
             source.report(Severity.TODO, item, text)
         merged = set_value(merged, name, value, as_string=bool(source.take(f"{item}.forceString")))
-    return context.get_capabilities() | drop_empty(options) | build_inline_values(merged)
+    _get_helm(draft).update(context.get_capabilities() | drop_empty(options) | build_inline_values(merged))
 
 
 def _expand_variables(source: SourceObject, path: str) -> str:
@@ -151,25 +178,40 @@ def _expand_variables(source: SourceObject, path: str) -> str:
     return re.sub(r"\$(?:\$|\{(\w+)\}|(\w+))", expand, source.take_text(path))
 
 
-def _convert_value_files(
-    context: ClusterContext, source: SourceObject, helm: str, *, directory: str | None
-) -> list[JsonValue]:
-    """Return the files relative to the repository root. `$name/` stands for the root of another source."""
-    roots = {f"${source.peek(f'{item}.ref')}": item for item in source.list_items("sources")}
+def _convert_value_files(context: ClusterContext, source: SourceObject, helm: str, draft: SyncDraft) -> list[JsonValue]:
+    """Return the files of the checkout, and add those of another source to `render.remote`."""
     may_be_missing = source.take(f"{helm}.ignoreMissingValueFiles")
-    files: list[JsonValue] = []
-    for item in source.list_items(f"{helm}.valueFiles"):
-        reference, _, rest = source.take_text(item).partition("/")
-        if root := roots.get(reference):
-            url, revision = source.take_text(f"{root}.repoURL"), source.take_text(f"{root}.targetRevision")
-            file = None if context.check_repository(url, revision) else join_path("", rest)
+    own: list[JsonValue] = []
+    for index, item in enumerate(source.list_items(f"{helm}.valueFiles")):
+        if not index and source.take_text(item) == "values.yaml":
+            continue  # the chart's defaults
+        files, file = _locate_value_file(context, source, item, draft)
+        remote = get_object(draft.spec, "render", "remote")
+        if files is None or file is None or not files.has_file(file):
+            if files is not None and (file is None or not may_be_missing):
+                source.report(Severity.BLOCKED, item, f"the values file {source.take_text(item)} is not in Git")
+        elif not files.remote:
+            own.append(file)
+        elif own or (context.locate(draft).files.remote != files.remote if remote else "chart" not in _get_helm(draft)):
+            text = "a Sync has one remote source, for its chart and its first values: copy this file into the checkout"
+            source.report(Severity.BLOCKED, item, text)
         else:
-            name = _expand_variables(source, item)
-            if name == "values.yaml" and not files:
-                continue  # the chart's defaults
-            file = join_path(directory, name) if directory is not None and "://" not in name else None
-        if file is not None and context.checkout.has_file(file):
-            files.append(file)
-        elif file is None or not may_be_missing:
-            source.report(Severity.BLOCKED, item, f"the values file {source.take_text(item)} is not in this checkout")
-    return files
+            added = [*get_list(remote, "valuesFiles"), file]
+            draft.get_section("render", "remote").update(files.remote, valuesFiles=added)
+    return own
+
+
+def _locate_value_file(
+    context: ClusterContext, source: SourceObject, item: str, draft: SyncDraft
+) -> tuple[RepositoryFiles | None, str | None]:
+    """Return the files among which it is, unless they are out of reach. `$name/` is the root of another source."""
+    reference, _, rest = source.take_text(item).partition("/")
+    for other in source.list_items("sources"):
+        if reference == f"${source.peek(f'{other}.ref')}":
+            return _resolve_repository(context, source, other), join_path("", rest)
+    name, (files, directory) = _expand_variables(source, item), context.locate(draft)
+    return files, None if "chart" in _get_helm(draft) or "://" in name else join_path(directory, name)
+
+
+def _get_helm(draft: SyncDraft) -> dict[str, JsonValue]:
+    return draft.get_section("render", "helm")

@@ -9,10 +9,11 @@ from gitops_ctl.core.json_value import JsonValue, get_list, get_str
 from gitops_ctl.migrate.checkout import join_path, parse_text
 from gitops_ctl.migrate.context import ClusterContext
 from gitops_ctl.migrate.flux.shared_fields import (
+    convert_access,
     convert_common,
     convert_ignore_rules,
     get_base_name,
-    resolve_git_path,
+    resolve_path,
     take_reference,
 )
 from gitops_ctl.migrate.helm_values import build_inline_values, set_value
@@ -20,7 +21,10 @@ from gitops_ctl.migrate.model import Severity, SyncDraft, drop_empty, merge_valu
 from gitops_ctl.migrate.source_object import SourceObject
 
 _MAX_RELEASE_NAME: Final = 53
+_HOOK_SWITCHES: Final = ("install.disableHooks", "upgrade.disableHooks")
 _FLUX_CHARTS: Final = ("flux-operator", "flux-instance", "flux2", "flux2-sync")
+_Chart = tuple[dict[str, JsonValue], dict[str, JsonValue]]
+"""The fields of a Sync that name the chart's directory, if it has one, and the Helm options that name the chart."""
 
 
 def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
@@ -28,13 +32,13 @@ def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[
     located = _locate_chart(context, source)
     if located is None:
         return []
-    path, helm = located
+    place, helm = located
     if get_str(helm, "chart", "name") in _FLUX_CHARTS:
         source.report(Severity.DROPPED, "", "the chart installs Flux itself, which the switch stops")
         return []
     namespace = source.take_text("targetNamespace") or source.id.namespace
     spec: dict[str, JsonValue] = {
-        "path": path,
+        **place,
         "targetNamespace": namespace,
         "prune": {"enabled": True},
         "wait": not any([source.take("install.disableWait"), source.take("upgrade.disableWait")]),
@@ -48,6 +52,8 @@ def convert_helm_release(context: ClusterContext, source: SourceObject) -> list[
     helm |= drop_empty({"releaseName": _get_release_name(source), "skipCrds": crds[0] == "Skip"})
     draft.get_section("render")["helm"] = helm | context.get_capabilities() | _convert_values(context, source, helm)
     _convert_post_renderers(source, draft)
+    if all(map(source.peek, _HOOK_SWITCHES)) and all(map(source.take, _HOOK_SWITCHES)):
+        draft.get_section("render")["hooks"] = "Skip"
     if source.take("install.createNamespace") and "kubeConfigSecretRef" not in draft.spec:
         context.namespaces.add(namespace)
     source.take("storageNamespace")  # there is no release to store
@@ -63,8 +69,7 @@ def _get_release_name(source: SourceObject) -> str:
     return f"{name[:40]}-{hashlib.sha256(name.encode()).hexdigest()[:12]}"  # as helm-controller shortens it
 
 
-def _locate_chart(context: ClusterContext, source: SourceObject) -> tuple[str, dict[str, JsonValue]] | None:
-    """Return the chart's directory, if it is in Git, and the Helm options that name it."""
+def _locate_chart(context: ClusterContext, source: SourceObject) -> _Chart | None:
     if source.peek("chartRef") is None:
         return _convert_chart_template(context, source, source, "chart.spec.")
     kind, namespace, name = take_reference(source, "chartRef")
@@ -78,12 +83,12 @@ def _locate_chart(context: ClusterContext, source: SourceObject) -> tuple[str, d
     tag, versions, digest = (holder.take_text(f"ref.{name}") for name in ("tag", "semver", "digest"))
     holder.take("layerSelector")
     pin = {"repository": repository, "name": chart, "version": versions or tag or "*", "digest": digest}
-    return "", {"chart": drop_empty(pin) | _convert_access(context, holder)}
+    return {}, {"chart": drop_empty(pin) | convert_access(context, holder)}
 
 
 def _convert_chart_template(
     context: ClusterContext, source: SourceObject, holder: SourceObject, prefix: str
-) -> tuple[str, dict[str, JsonValue]] | None:
+) -> _Chart | None:
     """Convert the fields of a HelmChart, which `holder` has below `prefix`."""
     chart, version = holder.take_text(f"{prefix}chart"), holder.take_text(f"{prefix}version")
     files = holder.take_texts(f"{prefix}valuesFiles")
@@ -91,9 +96,11 @@ def _convert_chart_template(
     for unneeded in ("interval", "reconcileStrategy"):  # a chart changes only with a commit
         holder.take(f"{prefix}{unneeded}")
     if kind != "HelmRepository":
-        path = resolve_git_path(context, holder, reference=f"{prefix}sourceRef", path=chart)
+        location = resolve_path(context, holder, reference=f"{prefix}sourceRef", path=chart)
+        if location is None:
+            return None
         values = drop_empty({"valuesFiles": [join_path("", file) for file in files]})
-        return None if path is None else (path, values)
+        return (location.build_spec(**values), {}) if location.files.remote else (location.build_spec(), values)
     repository = context.find(kind, namespace, name)
     if repository is None:
         source.report(Severity.BLOCKED, "chart", f"the HelmRepository {namespace}/{name} is not in Git")
@@ -106,20 +113,7 @@ def _convert_chart_template(
         "name": chart,
         "version": version or "*",
     }
-    return "", {"chart": pin | _convert_access(context, repository)}
-
-
-def _convert_access(context: ClusterContext, repository: SourceObject) -> dict[str, JsonValue]:
-    for unneeded in ("interval", "timeout"):
-        repository.take(unneeded)
-    if repository.peek("provider") == "generic":
-        repository.take("provider")
-    name = repository.take_text("secretRef.name")
-    if name:
-        text = f"create the Secret {context.options.namespace}/{name} with the keys host, username and password"
-        repository.report(Severity.TODO, "secretRef", text)
-    repository.report_unread()
-    return {"secretRef": {"name": name}} if name else {}
+    return {}, {"chart": pin | convert_access(context, repository)}
 
 
 def _convert_values(context: ClusterContext, source: SourceObject, helm: dict[str, JsonValue]) -> dict[str, JsonValue]:

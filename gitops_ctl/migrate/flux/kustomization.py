@@ -6,9 +6,15 @@ from typing import Final
 from gitops_ctl.core.ids import GroupKind, GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import JsonValue, get_object, get_str
 from gitops_ctl.documents.edit.values import to_token
-from gitops_ctl.migrate.checkout import join_path
+from gitops_ctl.migrate.checkout import Location, join_path
 from gitops_ctl.migrate.context import ClusterContext
-from gitops_ctl.migrate.flux.shared_fields import convert_common, convert_ignore_rules, get_base_name, resolve_git_path
+from gitops_ctl.migrate.flux.shared_fields import (
+    convert_common,
+    convert_ignore_rules,
+    get_base_name,
+    list_ignored,
+    resolve_path,
+)
 from gitops_ctl.migrate.model import Severity, SyncDraft, drop_empty, identify, is_tool_kind
 from gitops_ctl.migrate.source_object import SourceObject
 
@@ -18,12 +24,12 @@ _VARIABLE: Final = re.compile(rb"(?<!\$)\$\{([A-Za-z_]\w*)")
 
 
 def convert_kustomization(context: ClusterContext, source: SourceObject) -> list[SyncDraft]:
-    """Return the Sync for a Kustomization, or none if its files are not in this checkout."""
-    path = resolve_git_path(context, source, reference="sourceRef", path=source.take_text("path"))
-    if path is None:
+    """Return the Sync for a Kustomization, or none if its files are out of reach."""
+    location = resolve_path(context, source, reference="sourceRef", path=source.take_text("path"))
+    if location is None:
         return []
     spec: dict[str, JsonValue] = {
-        "path": path,
+        **location.build_spec(),
         "targetNamespace": source.take_text("targetNamespace"),
         "prune": {"enabled": True} if source.take("prune") else None,
         "wait": bool(source.take("wait")),
@@ -32,7 +38,8 @@ def convert_kustomization(context: ClusterContext, source: SourceObject) -> list
     }
     draft = context.add_draft(source, name=get_base_name(source.id), spec=spec)
     convert_common(context, source, draft)
-    draft.get_section("render")["kustomize"] = _convert_overlay(context, source, path)
+    draft.get_section("render")["kustomize"] = _convert_overlay(source, location)
+    draft.get_section("render").update(drop_empty({"ignore": list(list_ignored(context, source, location))}))
     _convert_health(source, draft)
     _convert_substitution(context, source, draft)
     _convert_decryption(context, source, draft)
@@ -48,10 +55,10 @@ def convert_kustomization(context: ClusterContext, source: SourceObject) -> list
     return [draft]
 
 
-def _convert_overlay(context: ClusterContext, source: SourceObject, path: str) -> dict[str, JsonValue]:
-    components = source.take_texts("components")
+def _convert_overlay(source: SourceObject, location: Location) -> dict[str, JsonValue]:
+    (files, path), components = location, source.take_texts("components")
     if source.take("ignoreMissingComponents"):
-        components = [name for name in components if context.checkout.has_directory(join_path(path, name) or "?")]
+        components = [name for name in components if files.has_directory(join_path(path, name) or "?")]
     options = {name: source.take(name) for name in ("namePrefix", "nameSuffix", "patches", "images")}
     return drop_empty({"namespace": source.take_text("targetNamespace"), "components": list(components), **options})
 
@@ -124,18 +131,23 @@ def _convert_substitution(context: ClusterContext, source: SourceObject, draft: 
             source.report(Severity.TODO, path, f"the optional {item} is not in Git; make sure that it does not exist")
         else:
             missing |= used & data.keys() if data else used - defined
-    if not (inline or files or copied or missing):
-        return
-    # Leave these as they are, so that the objects that use them can be found.
-    context.unresolved |= missing - inline.keys()
-    variables = {**copied, **{name: f"${{{name}}}" for name in sorted(missing)}, **inline}
-    draft.get_section("render")["substitute"] = drop_empty(
-        {"variables": variables, "files": files, "undefined": "Empty"}
-    )
+    variables = {**copied, **_fill_missing(context, source, missing - inline.keys()), **inline}
+    if settings := drop_empty({"variables": variables, "files": files}):
+        draft.get_section("render")["substitute"] = {**settings, "undefined": "Empty"}
+
+
+def _fill_missing(context: ClusterContext, source: SourceObject, names: set[str]) -> dict[str, str]:
+    """Use the values that the user gave. The others stay as they are, so that the objects that use them can be found."""
+    given = context.options.variables
+    context.unresolved |= names - given.keys()
+    if filled := ", ".join(sorted(names & given.keys())):
+        text = f"the given values of {filled} are written in clear text: edit them in the Syncs from now on"
+        source.report(Severity.TODO, "postBuild.substituteFrom", text)
+    return {name: given.get(name, f"${{{name}}}") for name in sorted(names)}
 
 
 def _list_used_variables(context: ClusterContext, source: SourceObject, draft: SyncDraft) -> set[str]:
-    path, checkout = get_str(draft.spec, "path"), context.checkout
+    checkout, path = context.locate(draft)
     directories = [path, *filter(None, (join_path(path, name) for name in source.take_texts("components")))]
     inputs = {file for directory in directories for file in checkout.walk_inputs(directory)}
     # Generators and patches read further files, which lie beside their kustomization.
@@ -147,7 +159,7 @@ def _list_used_variables(context: ClusterContext, source: SourceObject, draft: S
 
 def _find_variable_file(context: ClusterContext, provider: SourceObject) -> str:
     """Return the unencrypted file that holds just this object, so that it stays the place to edit."""
-    if provider.parent is None:
+    if provider.parent is None or "remote" in get_object(provider.parent.spec, "render"):
         return ""
     for file in context.checkout.walk_inputs(get_str(provider.parent.spec, "path")):
         documents = (

@@ -6,16 +6,25 @@ from collections.abc import Mapping
 from typing import Final
 
 from gitops_ctl.core.duration import format_duration, to_seconds
+from gitops_ctl.core.errors import GitopsError, Refused
 from gitops_ctl.core.ids import GroupKind, ObjectId
-from gitops_ctl.core.json_value import JsonValue, get_objects, get_str
-from gitops_ctl.migrate.checkout import join_path
+from gitops_ctl.core.json_value import JsonObject, JsonValue, get_objects, get_str
+from gitops_ctl.documents.files.ignore import parse_ignore
+from gitops_ctl.documents.files.renderers import list_parents
+from gitops_ctl.migrate.checkout import Location, RepositoryFiles, join_path
 from gitops_ctl.migrate.context import ClusterContext
+from gitops_ctl.migrate.files import build_ignore_patterns
 from gitops_ctl.migrate.model import FLUX_NAMESPACE, Severity, SyncDraft, drop_empty
 from gitops_ctl.migrate.source_object import SourceObject
 
 _ARTIFACT_GENERATOR: Final = GroupKind("source.extensions.fluxcd.io", "ArtifactGenerator")
 _CONTROLLER_ACCOUNTS: Final = ("", "kustomize-controller", "helm-controller")
 _DURATIONS: Final = (("interval", 30, 86400), ("timeout", 1, 3600))
+_REVISIONS: Final = {
+    "GitRepository": ("commit", "name", "semver", "tag", "branch"),
+    "OCIRepository": ("digest", "semver", "tag"),
+}
+"""The fields of `ref`, in Flux's order of precedence."""
 _COPY: Final = re.compile(r"@([^/]+)/(?:([^*?]*)/)?\*\*")
 
 
@@ -93,35 +102,95 @@ def take_reference(source: SourceObject, path: str) -> tuple[str, str, str]:
     )
 
 
-def resolve_git_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> str | None:
-    """Return the directory of this checkout that a path in a source stands for, or report why there is none."""
+def resolve_path(context: ClusterContext, source: SourceObject, *, reference: str, path: str) -> Location | None:
+    """Return the directory that a path in a source stands for, or report why there is none."""
     kind, namespace, name = take_reference(source, reference)
     if kind == "ExternalArtifact" and (copied := _resolve_artifact(context, namespace, name, path)):
         kind, name, path = copied
-    repository, problem = context.find(kind, namespace, name), ""
-    if kind != "GitRepository":
-        problem = f"it reads the {kind} {name}, but a Sync reads only signed Git history: commit the manifests"
-    elif repository is not None:
-        problem = _check_git_repository(context, repository)
+    repository = context.find(kind, namespace, name)
+    files: RepositoryFiles | None = context.checkout
+    if repository is not None and kind in _REVISIONS:
+        files = _open_repository(context, source, reference, repository)
+    elif kind != "GitRepository":
+        problem = "is not in Git" if kind in _REVISIONS else "can be neither signed nor pinned"
+        source.report(Severity.BLOCKED, reference, f"the {kind} {name} {problem}: commit it, or its manifests")
+        return None
     elif name != FLUX_NAMESPACE:
         text = f"the GitRepository {namespace}/{name} is not in Git; make sure that it is this repository"
         source.report(Severity.TODO, reference, text)
-    if problem:
-        source.report(Severity.BLOCKED, reference, problem)
+    return None if files is None else context.resolve_directory(source, reference, files, path)
+
+
+def _open_repository(
+    context: ClusterContext, source: SourceObject, reference: str, repository: SourceObject
+) -> RepositoryFiles | None:
+    url, ref = repository.take_text("url"), repository.take_mapping("ref")
+    field = next((name for name in _REVISIONS[repository.id.kind] if ref.get(name)), "")
+    revision = repository.take_text(f"ref.{field}")
+    try:
+        if repository.peek("include") or repository.peek("recurseSubmodules"):
+            raise Refused("it includes other repositories: commit their files")
+        if repository.id[1:] == ("GitRepository", FLUX_NAMESPACE, FLUX_NAMESPACE):
+            return _take_own(context, repository)
+        if field == "semver" and repository.id.kind == "GitRepository":
+            raise Refused("it follows a range of tags: set ref.tag to the one that is running")
+        if field == "semver" and not context.is_this_repository(url):
+            revision = context.opener.choose_tag(url, revision, earlier=context.earlier_remotes)
+    except GitopsError as error:
+        source.report(Severity.BLOCKED, reference, f"the {repository.id.kind} {repository.id.name}: {error.message}")
         return None
-    return context.resolve_directory(source, reference, path)
+    secret = get_str(repository.tree, "spec", "secretRef", "name")
+    access: JsonObject = {"secretRef": {"name": secret}} if secret else {}
+    files = context.resolve_source(source, reference, url, revision, access=access)
+    if files is context.checkout:
+        return _take_own(context, repository)
+    for name in ("ignore", "layerSelector"):  # see `list_ignored`; an artifact must have one layer
+        repository.take(name)
+    convert_access(context, repository)
+    return files
 
 
-def _check_git_repository(context: ClusterContext, repository: SourceObject) -> str:
+def _take_own(context: ClusterContext, repository: SourceObject) -> RepositoryFiles:
     for name in ("interval", "timeout", "secretRef"):  # `bootstrap` takes these for the GitSource
         repository.take(name)
-    url, ref = repository.take_text("url"), repository.take_mapping("ref")
-    if repository.peek("include") or repository.peek("recurseSubmodules"):
-        return f"the GitRepository {repository.id.name} includes other repositories: commit their files"
     repository.report_unread()
-    revisions = (get_str(ref, name) for name in ("commit", "name", "semver", "tag", "branch"))
-    is_bootstrapped = (repository.id.namespace, repository.id.name) == (FLUX_NAMESPACE, FLUX_NAMESPACE)
-    return "" if is_bootstrapped else context.check_repository(url, next(filter(None, revisions), ""))
+    return context.checkout
+
+
+def convert_access(context: ClusterContext, repository: SourceObject) -> dict[str, JsonValue]:
+    """Return the fields of a pin that give access to a source, and report all that is left of the source."""
+    for unneeded in ("interval", "timeout"):
+        repository.take(unneeded)
+    if repository.peek("provider") == "generic":
+        repository.take("provider")
+    name = repository.take_text("secretRef.name")
+    if name:
+        text = f"create the Secret {context.options.namespace}/{name} with the keys host, username and password"
+        repository.report(Severity.TODO, "secretRef", text)
+    repository.report_unread()
+    return {"secretRef": {"name": name}} if name else {}
+
+
+def list_ignored(context: ClusterContext, source: SourceObject, location: Location) -> list[str]:
+    """Return patterns for the documents that Flux leaves out of a remote directory. The last matching rule decides."""
+    files, directory = location
+    repository = context.find(*take_reference(source, "sourceRef"))
+    if not files.remote or repository is None or files.find_kustomization(directory):
+        return []
+    texts = [(path, files.read(posixpath.join(path, ".sourceignore"))) for path in list_parents(f"{directory}/")]
+    lines = [
+        (path, line)
+        for path, text in [*texts, ("", repository.take_text("ignore").encode())]
+        for line in text.splitlines()
+    ]
+    rules = [
+        (line.startswith(b"!"), parse_ignore(line.removeprefix(b"!"), directory=path)) for path, line in lines[::-1]
+    ]
+    below = {file.removeprefix(f"{directory}/"): file for file in files.list_below(directory)}
+    kept = [
+        name for name, file in below.items() if next((keeps for keeps, rule in rules if rule.is_ignored(file)), True)
+    ]
+    return build_ignore_patterns(below, visible={*kept, *(path for name in kept for path in list_parents(name))})
 
 
 def _resolve_artifact(context: ClusterContext, namespace: str, name: str, path: str) -> tuple[str, str, str] | None:

@@ -16,6 +16,7 @@ from gitops_ctl.migrate.files import write_files
 from gitops_ctl.migrate.model import MigrateOptions
 from gitops_ctl.migrate.run import Migration, plan_migration
 from gitops_ctl.render.remotes import RemoteStore
+from tools.migration.charts import LocalChartStore, find_repositories
 
 URL = "https://git.example.net/platform/clusters"
 CHARTS = "https://charts.example.net"
@@ -72,13 +73,28 @@ def pack_chart(version: str) -> bytes:
     return gzip.compress(stream.getvalue(), mtime=0)
 
 
+@dataclass(frozen=True, kw_only=True)
+class _BenchStore(RemoteStore):
+    """Reads Git repositories from local clones, so that no name is looked up."""
+
+    git: RemoteStore
+
+    def resolve_ref(self, url: str, name: str, *, secret: Any) -> str:
+        return self.git.resolve_ref(url, name, secret=secret)
+
+    def get_repository(self, url: str, *, commit: str, secret: Any) -> Path:
+        return self.git.get_repository(url, commit=commit, secret=secret)
+
+
 @dataclass
 class MigrationBench:
-    """A checkout to migrate. `requests` records what was asked of the chart repository."""
+    """A checkout to migrate. `requests` records what was asked of the chart repository, and of what is `served`."""
 
     root: Path
     versions: list[str] = field(default_factory=lambda: ["1.2.0", "1.3.0", "2.0.0"])
     requests: list[str] = field(default_factory=list)
+    served: dict[str, bytes] = field(default_factory=dict)
+    clones: list[Path] = field(default_factory=list)
 
     def write(self, files: Mapping[str, Any]) -> None:
         """Write text as it is, and one object or a list of them as YAML."""
@@ -90,13 +106,16 @@ class MigrationBench:
 
     def _get(self, url: str, _headers: Mapping[str, str], _ca: bytes | None) -> HttpResponse:
         self.requests.append(url)
+        if url in self.served:
+            return HttpResponse(200, {}, self.served[url])
         if url == f"{CHARTS}/index.yaml":
             entries = [{"version": version, "urls": [f"web-{version}.tgz"]} for version in self.versions]
             return HttpResponse(200, {}, yaml.safe_dump({"entries": {"web": entries}}).encode())
         return HttpResponse(200, {}, pack_chart(url.removeprefix(f"{CHARTS}/web-").removesuffix(".tgz")))
 
     def migrate(self, *paths: str, offline: bool = False, force: bool = False, **options: Any) -> Migration:
-        remotes = RemoteStore(self.root.with_name("remotes"), get=self._get, is_offline=offline)
+        git = LocalChartStore(self.root.with_name("remotes"), repositories=find_repositories(self.clones))
+        remotes = _BenchStore(git.directory, get=self._get, is_offline=offline, git=git)
         chosen = replace(MigrateOptions(urls=(f"{URL}.git",)), **options)
         tools = build_tools(self.root, remotes)
         migration = plan_migration(self.root, paths=paths, options=chosen, tools=tools, force=force)

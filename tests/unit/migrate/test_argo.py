@@ -1,8 +1,10 @@
 """Argo CD Applications and ApplicationSets become Syncs, with the real Kustomize and Helm."""
 
+from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from gitops_ctl.migrate.argo.application import convert_jq_path
 from tests.support.migrate.checkouts import (
@@ -16,6 +18,7 @@ from tests.support.migrate.checkouts import (
     find_line,
     list_places,
 )
+from tests.support.render.inputs import chart, write_files
 from tools.migration.__main__ import Verdict, compare_checkout
 
 API = "argoproj.io/v1alpha1"
@@ -52,11 +55,10 @@ def test_an_application_keeps_its_policy_waves_ignored_fields_and_windows(bench:
         "drift": "Report",
         "ignoreFields": [{"group": "", "kind": "ConfigMap", "paths": ["/data/a", "/data/b"]}],
         "takeOverFrom": ["argocd-controller", "argocd-application-controller"],
-        "render": {"kustomize": {}, "hooks": "Skip"},
+        "render": {"kustomize": {}, "ignore": ["/*/"], "hooks": "Run"},
         "syncWaves": True,
         "windows": [{**window, "kind": "Deny"}],
     }
-    assert (bench.root / "web/.gitops-ctlignore").read_text().splitlines()[1:] == ["/*/"]
     assert migration.clusters[0].namespaces == ("shop",)
     assert find_line(bench, "argo/web.yaml", "| keys") in list_places(migration, "todo")
     assert find_line(bench, "argo/web.yaml", "Replace=true") in list_places(migration, "dropped")
@@ -70,6 +72,7 @@ def test_an_app_of_apps_is_followed_and_its_waves_become_dependencies(bench: Mig
             "root.yaml": build_application("root", {"path": "apps"}),
             "apps/all.yaml": [first, second],
             "plain/map.yaml": build_config_map("first"),
+            "plain/not-read/map.yaml": build_config_map("first"),
             "built/kustomization.yaml": {"resources": ["map.yaml"]},
             "built/map.yaml": build_config_map("second"),
         }
@@ -83,6 +86,7 @@ def test_an_app_of_apps_is_followed_and_its_waves_become_dependencies(bench: Mig
         ["first"],
         True,
     )
+    assert (bench.root / "plain/.gitops-ctlignore").read_text().splitlines()[1:] == ["/*/"]
     image = {"name": "old", "newName": "example.net:5000/new", "newTag": "2"}
     assert specs["second"]["render"]["kustomize"] == {"images": [image]}
 
@@ -137,15 +141,15 @@ def test_a_set_is_evaluated_from_the_checkout(bench: MigrationBench, is_go: bool
         {"path": "chart", "helm": {"valueFiles": ["missing.yaml"]}},
         {"path": "chart", "targetRevision": "v1"},
         {"path": "chart", "repoURL": "https://git.example.net/other"},
-        {"path": "jsonnet"},
+        {"path": "chart", "repoURL": "http://git.example.net/other"},
     ],
 )
 def test_a_source_whose_objects_would_differ_gets_no_active_sync(bench: MigrationBench, source: Any) -> None:
-    bench.write({**CHART, "jsonnet/main.jsonnet": "{}", "web.yaml": build_application("web", source)})
+    bench.write({**CHART, "web.yaml": build_application("web", source)})
     assert ({file for file, _ in list_places(bench.migrate(), "blocked")}, bench.read_specs()) == ({"web.yaml"}, {})
 
 
-def test_a_hook_without_a_name_is_left_out_of_a_plain_directory(bench: MigrationBench) -> None:
+def test_a_hook_without_a_name_is_run_from_a_plain_directory(bench: MigrationBench) -> None:
     hook = build_config_map("")
     hook["metadata"] = {"generateName": "hook-", "annotations": {"argocd.argoproj.io/hook": "PreSync"}}
     bench.write(
@@ -153,8 +157,106 @@ def test_a_hook_without_a_name_is_left_out_of_a_plain_directory(bench: Migration
     )
 
     assert [(verdict, detail) for verdict, _, detail in compare_checkout(bench.root, sources={})] == [
-        (Verdict.EQUAL, "1 objects")
+        (Verdict.EQUAL, "2 objects")
     ]
+
+
+@pytest.mark.slow
+def test_jsonnet_gets_its_arguments_and_libraries(bench: MigrationBench) -> None:
+    jsonnet = {"libs": ["lib"], "tlas": [{"name": "size", "value": "2", "code": True}]}
+    jsonnet["extVars"] = [{"name": "name", "value": "web"}]
+    main = "function(size) [(import 'map.libsonnet')(std.extVar('name') + n) for n in std.range(1, size)]"
+    bench.write(
+        {
+            "web.yaml": build_application("web", {"path": "web", "directory": {"jsonnet": jsonnet}}),
+            "web/main.jsonnet": main,
+            "web/map.yaml": build_config_map("plain"),
+            "web/vendor/package.json": "{not: read}",
+            "lib/map.libsonnet": "function(name) {apiVersion: 'v1', kind: 'ConfigMap', metadata: {name: name}}",
+        }
+    )
+
+    assert [(verdict, detail) for verdict, _, detail in compare_checkout(bench.root, sources={})] == [
+        (Verdict.EQUAL, "3 objects")
+    ]
+
+
+BUILD = {"generate": {"command": ["sh", "-c"], "args": ["kustomize build --enable-helm"]}}
+
+
+@pytest.mark.parametrize(
+    ("definition", "is_plain"),
+    [
+        ({"configs": {"cmp": {"plugins": {"build": BUILD}}}}, True),
+        ({"data": {"a": yaml.safe_dump(build_object(API, "ConfigManagementPlugin", "build", spec=BUILD))}}, True),
+        ({"plugins": [{"name": "build", "init": {"command": ["./prepare"]}, **BUILD}]}, False),
+        ({"plugins": [{"name": "build", "generate": {"command": ["sh", "-c", "kustomize build | envsubst"]}}]}, False),
+    ],
+)
+def test_a_plugin_that_git_defines_as_a_kustomize_build_needs_no_option(
+    bench: MigrationBench, definition: Any, is_plain: bool
+) -> None:
+    bench.write(
+        {
+            "web.yaml": build_application("web", {"path": "web", "plugin": {"name": "build"}}),
+            "web/kustomization.yaml": {"resources": ["map.yaml"]},
+            "web/map.yaml": build_config_map("map"),
+            "install/values.yaml": definition,
+        }
+    )
+    assert [draft.is_blocked for draft in bench.migrate().clusters[0].drafts] == [not is_plain]
+
+
+def test_a_kustomization_wins_over_a_chart_beside_it_unless_a_plugin_may_run_both(bench: MigrationBench) -> None:
+    applications = [
+        build_application("detected", {"path": "chart"}),
+        build_application("plugin", {"path": "chart", "plugin": {"name": "both"}}),
+    ]
+    files = {"chart/kustomization.yaml": {"resources": ["map.yaml"]}, "chart/map.yaml": build_config_map("map")}
+    bench.write({**CHART, **files, "apps.yaml": applications})
+
+    bench.migrate(plain_plugins=("both",))
+
+    assert {name: spec["render"] for name, spec in bench.read_specs().items()} == {"detected": {"kustomize": {}}}
+
+
+def test_an_application_that_its_kustomization_does_not_list_gets_no_sync(bench: MigrationBench) -> None:
+    bench.write(
+        {
+            "apps/root.yaml": build_application("root", {"path": "apps"}),
+            "apps/kustomization.yaml": {"resources": ["on.yaml"]},
+            **{f"apps/{name}.yaml": build_application(f"web-{name}", {"path": "web"}) for name in ("on", "off")},
+            "web/map.yaml": build_config_map("map"),
+        }
+    )
+    assert ([item.file for item in bench.migrate().findings], set(bench.read_specs())) == (
+        ["apps/off.yaml"],
+        {"web-on"},
+    )
+
+
+@pytest.mark.parametrize("has_charts", [True, False])
+def test_a_set_in_the_values_of_argo_cds_own_chart_is_found(
+    bench: MigrationBench, tmp_path: Path, has_charts: bool
+) -> None:
+    labels = {"labels": {"app.kubernetes.io/name": "argocd-application-controller"}}
+    templates = {
+        "argo-cd": yaml.safe_dump(build_object("apps/v1", "StatefulSet", "controller", metadata=labels)),
+        "argocd-apps": f"apiVersion: {API}\nkind: ApplicationSet\nmetadata: {{name: root}}\nspec: {{{{ toJson .Values.root }}}}",
+    }
+    for name, text in templates.items():
+        write_files(tmp_path, chart(name, {"all.yaml": text}))
+    generator = {"git": {"repoURL": URL, "directories": [{"path": "system/*"}]}}
+    template = {"metadata": {"name": "{{path.basename}}"}, "spec": build_application("", {"path": "{{path}}"})["spec"]}
+    values = yaml.safe_dump({"argocd-apps": {"root": {"generators": [generator], "template": template}}})
+    dependencies = [{"name": name, "version": "1.0.0", "repository": CHARTS} for name in templates]
+    bench.write(chart("system/argocd", {}, values=values, dependencies=dependencies))
+    bench.write({"system/web/map.yaml": build_config_map("map")})
+
+    results = compare_checkout(bench.root, sources={name: tmp_path / name for name in templates if has_charts})
+
+    expected = (Verdict.EQUAL, "web") if has_charts else (Verdict.UNREACHABLE, "argocd")
+    assert [(verdict, name.rpartition("/")[2]) for verdict, name, _ in results] == [expected]
 
 
 def test_argo_cd_itself_gets_no_sync(bench: MigrationBench) -> None:

@@ -132,6 +132,53 @@ def test_what_needs_a_secret_of_the_cluster_is_blocked_and_nothing_beside_it(ben
     assert {file for file, _ in list_places(migration, "blocked")} == {"apps/variable.yaml", "apps/values.yaml"}
 
 
+def test_hooks_run_for_a_release_that_runs_them_and_are_ordinary_objects_in_a_kustomization(
+    bench: MigrationBench,
+) -> None:
+    hooks = [
+        build_config_map(event, metadata={"annotations": {"helm.sh/hook": event}})
+        for event in ("pre-upgrade", "pre-delete", "test")
+    ]
+    chart = {"spec": {"chart": "chart", "sourceRef": {"kind": "GitRepository", "name": "flux-system"}}}
+    off = {step: {"disableHooks": True} for step in ("install", "upgrade")}
+    releases = [
+        build_object(
+            "helm.toolkit.fluxcd.io/v2", "HelmRelease", name, namespace="flux-system", spec={"chart": chart, **spec}
+        )
+        for name, spec in (("with", {}), ("without", off))
+    ]
+    bench.write({ENTRY: [build_kustomization("plain", "chart/templates"), *releases]})
+    bench.write({"chart/Chart.yaml": "apiVersion: v2\nname: web\nversion: 1.0.0\n"})
+    bench.write({"chart/templates/all.yaml": [*hooks, build_config_map("map")]})
+
+    (cluster,) = bench.migrate().clusters
+
+    modes = {name: spec["render"].get("hooks") for name, spec in bench.read_specs().items()}
+    assert modes == {"plain": None, "with-chart": "Run", "without-chart": "Skip"}
+    assert [len(draft.objects or ()) for draft in cluster.drafts] == [4, 2, 1]
+    assert [(item.severity, item.object.rpartition("/")[2]) for item in cluster.findings] == [
+        ("todo", "with"),
+        ("dropped", "with"),
+    ]
+
+
+def test_a_variable_from_outside_git_can_be_given(bench: MigrationBench) -> None:
+    post_build = {"substituteFrom": [{"kind": "Secret", "name": "in-cluster"}]}
+    bench.write(
+        {
+            ENTRY: build_kustomization("apps", "apps", postBuild=post_build),
+            "apps/map.yaml": build_config_map("map", data={"host": "${DOMAIN}"}),
+            "apps/release.yaml": build_release(values={"host": "${DOMAIN}"}),
+        }
+    )
+
+    bench.migrate(variables={"DOMAIN": "example.net", "UNUSED": "1"})
+
+    specs = bench.read_specs()
+    assert specs["apps"]["render"]["substitute"]["variables"] == {"DOMAIN": "example.net"}
+    assert specs["shop-web-chart"]["render"]["helm"]["values"] == {"host": "example.net"}
+
+
 def test_an_encrypted_secret_is_carried_over_but_its_values_are_no_variables(bench: MigrationBench) -> None:
     encrypted = "ENC[AES256_GCM,data:AAAA,iv:AAAA,tag:AAAA,type:str]"
     sops = {"age": [{"recipient": "age1example", "enc": "none"}], "mac": encrypted, "version": "3.9.0"}
@@ -205,7 +252,7 @@ def test_each_cluster_is_found_and_flux_itself_is_left_out(bench: MigrationBench
     assert [item.file for item in migration.findings] == ["unused/release.yaml"]
 
 
-def test_a_source_that_is_not_this_checkout_is_listed(bench: MigrationBench) -> None:
+def test_a_source_that_is_out_of_reach_is_listed(bench: MigrationBench) -> None:
     spec = {"url": "ssh://git@git.example.net/other/repository"}
     other = build_object("source.toolkit.fluxcd.io/v1", "GitRepository", "other", namespace="flux-system", spec=spec)
     objects = [
