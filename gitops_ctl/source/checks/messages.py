@@ -226,7 +226,7 @@ def _format_touched(report: PullReport) -> Iterator[str]:
     yield ""
     if report.devices:
         yield f"- {pluralize(report.device_count, 'device')}: {_format_names(report.devices, report.device_count)}"
-    for action in ("added", "changed", "removed"):
+    for action in ("added", "changed", "removed", "run"):
         names = [item.object for item in report.touched if item.action == action]
         if names:
             yield f"- {action}: {', '.join(format_code(name) for name in names)}"

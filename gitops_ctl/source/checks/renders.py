@@ -4,7 +4,7 @@ It fetches nothing, since anyone may open a pull request: only remote inputs tha
 """
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -12,6 +12,7 @@ from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet
+from gitops_ctl.documents.rules.hooks import INSTALL_EVENTS, parse_hook
 from gitops_ctl.documents.schemas.catalog import is_crd
 from gitops_ctl.render.checks import SyncOutput, check_outputs, list_rendered_files, render_declared
 from gitops_ctl.render.declared import DeclaredSync, list_declared_syncs
@@ -38,7 +39,7 @@ class RenderedSide:
 
 @dataclass(frozen=True, slots=True)
 class PullRenders:
-    """Both sides, and the rendered objects that the pull request adds, changes or removes."""
+    """Both sides, and the rendered objects that the pull request adds, changes, removes or runs."""
 
     base: RenderedSide
     head: RenderedSide
@@ -111,7 +112,7 @@ def compare_renders(
     renderer, remotes = Renderer(Programs(locate)), RemoteStore(directory, is_offline=True)
     old, new = (_Side(*side, renderer=renderer, remotes=remotes, source=request.source[1]) for side in (base, head))
     before, after = old.render_changed(new), new.render_changed(old)
-    touched = list(_list_touched(before, after))
+    touched = [*_list_touched(before, after), *_list_due_hooks(before, after)]
     return PullRenders(old.summarize(before, base=base[0]), new.summarize(after, base=base[0]), touched)
 
 
@@ -128,7 +129,18 @@ def _list_touched(
             yield "added" if name not in old else "removed" if name not in new else "changed", name
 
 
-def _index_objects(outputs: Iterator[SyncOutput]) -> dict[ObjectId, list[str]]:
+def _list_due_hooks(
+    before: Mapping[tuple[str, str], SyncOutput], after: Mapping[tuple[str, str], SyncOutput]
+) -> Iterator[tuple[str, ObjectId]]:
+    """Any change to the objects of a Sync runs its hooks. Only the cluster knows whether a new Sync is an install."""
+    for name, output in sorted(after.items()):
+        old = before.get(name)
+        if old is None or _index_objects([old]) != _index_objects([output]):
+            hooks = ((item.id, parse_hook(item.tree)) for item in output.documents)
+            yield from (("run", item) for item, hook in hooks if hook and (old is None or hook.events - INSTALL_EVENTS))
+
+
+def _index_objects(outputs: Iterable[SyncOutput]) -> dict[ObjectId, list[str]]:
     digests: dict[ObjectId, list[str]] = {}
     for document in (item for output in outputs for item in output.documents):
         digests[document.id] = sorted((*digests.get(document.id, ()), document.digest))

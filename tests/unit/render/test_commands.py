@@ -163,3 +163,16 @@ def test_a_pull_request_gets_the_programs_message_and_fetches_nothing(pulls: Che
     (tmp_path / "demo" / pin["digest"].replace(":", "-")).write_bytes(archive)
     assert list_findings(added) == []
     assert list_findings(added, is_fork=True) == [("warning", "GC3013")]
+
+
+@pytest.mark.slow
+def test_a_pull_request_lists_the_unchanged_hooks_that_its_merge_runs(pulls: CheckHarness) -> None:
+    events = ("pre-install", "pre-upgrade", "pre-delete")
+    files = {f"web/templates/{name}.yaml": config_map(name, annotations={"helm.sh/hook": name}) for name in events}
+    render = {"helm": {"valuesFiles": ["values/web.yaml"]}, "hooks": "Run"}
+    pulls.accept(files | {"syncs/web.yaml": sync_document(render, name="web", path="web", targetNamespace="team")})
+    head = pulls.head({"values/web.yaml": "text: b\n"}, signer=pulls.team["ann"])
+    report = check_pull(pulls.order(head, programs=list_programs()))
+    touched = [(item.action, item.object.rpartition("/")[2]) for item in report.touched]
+    assert (touched, report.findings) == ([("changed", "web"), ("run", "pre-upgrade")], ())
+    assert "pre-upgrade" in format_comment(report, head=head, base_branch="main")
