@@ -93,6 +93,9 @@ ANNOTATION_DRAIN_WINDOW: Final = f"{GROUP}/drain-window"
 ANNOTATION_REQUESTED_AT: Final = f"{GROUP}/requested-at"
 """Set in the cluster to request an immediate reconcile; any new value triggers one."""
 
+REQUEST_WITHOUT_RETRY: Final = "follow-"
+"""Prefix of a request that only asks for a fresh status, and so does not repeat a failed hook."""
+
 ANNOTATION_WHY: Final = f"{GROUP}/why"
 """On a Proposal: a note from the requesting controller on what is waiting and what the merge will cause."""
 

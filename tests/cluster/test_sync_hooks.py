@@ -60,6 +60,7 @@ async def test_diff_lists_the_due_hooks_and_a_failed_one_stops_the_upgrade_until
     await finish("migrate", succeeds=False)
     await harness.until_reason("HookFailed", sync="app")
     assert f"Job.batch/{harness.namespace}/migrate" in (await run("status")).out
+    assert "HookFailed" in (await run("follow", commit)).out
     assert [await harness.config_map(name) for name in ("app", "old")] == ["1", "1"]
 
     await harness.request("app")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from functools import cache
 from typing import TYPE_CHECKING, Final
 
-from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT
+from gitops_ctl.api.names import ANNOTATION_REQUESTED_AT, REQUEST_WITHOUT_RETRY
 from gitops_ctl.cli.checkout_sources import list_checkout_sources
 from gitops_ctl.cli.connection import validate_name, validate_namespace
 from gitops_ctl.cli.follow.steps import (
@@ -82,7 +82,7 @@ class CommitFollower:
         self._commit = FollowedCommit(request.commit, self._is_ancestor)
         self._compare_commits = cache(lambda old, new: is_ancestor(self._store, old, new))
         self._list_later = cache(lambda tip: frozenset(list_commits_between(self._store, request.commit, tip)))
-        self._token = f"{to_rfc3339(client.clock.wall())}.{int(client.clock.boot_s() * 1000)}"
+        self._token = REQUEST_WITHOUT_RETRY + f"{to_rfc3339(client.clock.wall())}.{int(client.clock.boot_s() * 1000)}"
         self._deadline_s = client.clock.boot_s() + request.timeout_s
         self._shown: dict[tuple[str, str, str], tuple[Stage, str]] = {}
         self._seen: dict[tuple[str, str, str], tuple[tuple[Stage, str], float]] = {}

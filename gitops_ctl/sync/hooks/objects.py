@@ -99,14 +99,18 @@ class HookObjects:
             raise HookHeld
 
     async def _make_room(self, hook: Hook, live: JsonObject) -> None:
-        """Delete the task of an earlier run, whichever tool made it. An object that is no hook is never replaced."""
+        """Delete the task of an earlier run, whichever tool made it."""
         desired, view = hook.desired, build_view(live)
         owner = OwnerId.parse_annotation(view.owner, identity=hook.id)
         if owner is not None and owner != desired.owner and self.context.target.is_claimed_by(owner, hook.id):
             raise self._hold(desired, ErrorCode.OWNED_ELSEWHERE, f"belongs to Sync {owner.key}")
-        is_deletable = is_task(hook.id) or may_delete(desired)
-        if is_deletable and owner != desired.owner and not list_hook_events(live):
-            raise self._hold(desired, ErrorCode.OBJECT_OCCUPIED, "an object that is not a hook has this name")
+        if (is_task(hook.id) or may_delete(desired)) and not list_hook_events(live):
+            if owner != desired.owner:
+                raise self._hold(desired, ErrorCode.OBJECT_OCCUPIED, "an object that is not a hook has this name")
+            # A hook is deleted without a prune, so turning an object into one needs the authority to delete it.
+            guard = self.context.state.guard
+            if guard is not None and (text := guard.find_denial(hook.id.group_kind, "delete", False)):
+                raise self._hold(desired, ErrorCode.RENDER_NOT_AUTHORIZED, text)
         if view.terminating or (is_task(hook.id) and not await self.delete(desired, live)):
             raise self._hold(desired, ErrorCode.DEPENDENCY_NOT_READY, "waiting for its earlier object to be deleted")
 

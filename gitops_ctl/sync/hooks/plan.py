@@ -4,7 +4,7 @@ A run has the phases Pre, Sync and Post. A phase is a list of steps, and the hoo
 has a token, which its objects carry, so that a new process can tell them from those of an earlier run.
 """
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from itertools import groupby
 from typing import Final
@@ -12,7 +12,6 @@ from typing import Final
 from gitops_ctl.api.gitops.hook_run import HookOperation, HookPhase, HookRun
 from gitops_ctl.api.names import ANNOTATION_HOOK_STEP
 from gitops_ctl.core.canonical import digest
-from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.documents.check.sync_paths import SYNC
@@ -24,7 +23,6 @@ from gitops_ctl.sync.model import (
     ApplyStage,
     DesiredManifest,
     DesiredState,
-    HeldObject,
     Hook,
     InventoryEntry,
     short_digest,
@@ -71,22 +69,12 @@ def split_hooks(state: DesiredState) -> DesiredState:
         """Phases and weights order the hooks, so a dependency on one has no effect."""
         return replace(desired, depends_on=tuple(item for item in desired.depends_on if item not in hooks))
 
-    denied = tuple(_hold_undeletable(state, hooks.values()))
     return replace(
         state,
         objects={item: detach(desired) for item, desired in state.objects.items() if item not in hooks},
         hooks={item: replace(hook, desired=detach(hook.desired)) for item, hook in hooks.items()},
         content=_compute_content(state, hooks),
-        held=(*state.held, *denied),
-        complete=state.complete and not denied,
     )
-
-
-def _hold_undeletable(state: DesiredState, hooks: Iterable[Hook]) -> Iterator[HeldObject]:
-    """A hook deletes objects without a prune, so it needs the same authority."""
-    for desired in (hook.desired for hook in hooks if may_delete(hook.desired)):
-        if state.guard is not None and (text := state.guard.find_denial(desired.id.group_kind, "delete", False)):
-            yield HeldObject(desired.id, ErrorCode.RENDER_NOT_AUTHORIZED, text, desired.file, desired.line)
 
 
 def _compute_content(state: DesiredState, hooks: Mapping[ObjectId, Hook]) -> str:

@@ -15,8 +15,7 @@ async def preview_hooks(
     state: DesiredState, run: HookRun | None, *, entries: Mapping[ObjectId, InventoryEntry], remover: Remover
 ) -> list[DiffItem]:
     """Return an item for each hook. `run` is the one in the Sync's status."""
-    held = {item.id for item in state.held}
-    hooks = [hook for hook in state.hooks.values() if hook.id not in held]
+    hooks = list(state.hooks.values())
     if not hooks:
         return []
     if not state.complete:

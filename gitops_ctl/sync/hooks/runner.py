@@ -10,6 +10,7 @@ from typing import Final
 
 from gitops_ctl.api.gitops.hook_run import HookOperation, HookRun
 from gitops_ctl.api.gitops.sync import Sync
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.conditions import format_list, truncate
@@ -87,7 +88,7 @@ class HookRunner:
                 while await self._advance():
                     pass
         except HookHeld:
-            self._wait("the hooks wait for it", poll_s=HELD_POLL_S)
+            self._wait("the run of the hooks waits", poll_s=HELD_POLL_S)
             if any(item.code is ErrorCode.DEPENDENCY_NOT_READY for item in context.held.values()):
                 self.requeue_after_s = POLL_S
         return self._build_report()
@@ -216,7 +217,8 @@ class HookRunner:
     async def _run_step(self, run: HookRun, step: plan.HookStep) -> bool:
         observed = await self._objects.observe(step)
         if run.failure is not None and any(item.status is not HealthStatus.CURRENT for item in observed):
-            if self._inputs.requested in ("", run.request):
+            requested = self._inputs.requested
+            if requested in ("", run.request) or requested.startswith(REQUEST_WITHOUT_RETRY):
                 return await self._stay_failed(observed)
             await self._reset(run, observed)
             return True

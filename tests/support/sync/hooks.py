@@ -15,6 +15,7 @@ from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.render.objects import build_document_set
 from gitops_ctl.sync.desired.loader import DocumentValidator
 from gitops_ctl.sync.desired.rendered import RenderedSet
+from gitops_ctl.sync.model import RenderGuard
 from gitops_ctl.trust.provenance import AcceptedRevision
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.render.inputs import manifest
@@ -63,6 +64,7 @@ class HookBench:
 
     Attributes:
         outcomes: by name, whether a Job fails (False) or keeps running (None). Any other succeeds.
+        denied: the verbs and kinds that an author of the render lacks.
         seen: by UID, the name of each Job and the value that the ConfigMap `app` had when it appeared.
     """
 
@@ -70,6 +72,7 @@ class HookBench:
     server: FakeApiServer
     outputs: dict[str, str] = field(default_factory=dict)
     outcomes: dict[str, bool | None] = field(default_factory=dict)
+    denied: set[tuple[str, str]] = field(default_factory=set)
     seen: dict[str, tuple[str, str | None]] = field(default_factory=dict)
 
     @property
@@ -77,7 +80,8 @@ class HookBench:
         return [name for name, _ in self.seen.values()]
 
     def render(self, revision: AcceptedRevision, sync: Sync) -> RenderedSet:
-        return RenderedSet(build_output(self.outputs[revision.commit], sync))
+        guard = RenderGuard(lambda kind, verb, _is_plain: "denied" if (verb, kind.kind) in self.denied else "")
+        return RenderedSet(build_output(self.outputs[revision.commit], sync), guard)
 
     def push(self, *documents: str) -> str:
         commit = self.site.repo.commit({"number.txt": str(len(self.outputs))})

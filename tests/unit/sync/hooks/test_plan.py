@@ -1,6 +1,5 @@
-"""The annotations of hooks, their order, their results and the authority that they need."""
+"""The annotations of hooks, their order and their results."""
 
-from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -9,10 +8,9 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.sync.desired.build import SyncScope, build_desired_state
 from gitops_ctl.sync.desired.loader import DocumentValidator
-from gitops_ctl.sync.desired.rendered import hold_unauthorized
 from gitops_ctl.sync.hooks import plan
 from gitops_ctl.sync.hooks.results import compute_task_result
-from gitops_ctl.sync.model import DesiredState, HealthStatus, RenderGuard
+from gitops_ctl.sync.model import DesiredState, HealthStatus
 from tests.support.render.inputs import config_map, make_sync, manifest, sync_document
 from tests.support.sync.builders import NOBODY, OWNER, documents, is_namespaced
 from tests.support.sync.hooks import RUN, argo, build_output, helm, job
@@ -76,17 +74,6 @@ def test_random_values_and_the_settings_of_the_sync_start_no_run() -> None:
 
     assert compute_content() == compute_content(random="2", timeout="9m")
     assert len({compute_content(), compute_content(value="2"), compute_content(retries=2)}) == 3
-
-
-@pytest.mark.parametrize("denied", ["edit", "delete"])
-def test_a_hook_needs_the_authority_to_edit_and_to_delete_its_kind(denied: str) -> None:
-    guard = RenderGuard(lambda kind, verb, _is_plain: "no" if (kind.kind, verb) == ("Job", denied) else "")
-    state = replace(build_state(config_map("app"), job("migrate", argo("PreSync"))), guard=guard)
-    state = plan.split_hooks(hold_unauthorized(state, {}, prunes=False))
-    assert ([(item.id.name, item.code) for item in state.held], state.complete) == (
-        [("migrate", ErrorCode.RENDER_NOT_AUTHORIZED)],
-        False,
-    )
 
 
 def test_no_delete_policy_removes_an_object_that_holds_data() -> None:

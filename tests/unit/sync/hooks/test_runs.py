@@ -7,6 +7,7 @@ from typing import Any
 
 import pytest
 
+from gitops_ctl.api.names import REQUEST_WITHOUT_RETRY
 from gitops_ctl.core.codes import ErrorCode
 from tests.doubles.apiserver import Fault
 from tests.support.kube.verbs import WRITE_VERBS
@@ -136,8 +137,9 @@ async def test_a_failed_hook_stops_the_sync_with_its_name_and_prunes_nothing(
     bench.push(*documents)
     assert "Job.batch/lab/migrate" in (await site.until_reason(FAILED))["message"]
 
-    # Drift is still repaired, and neither a restart nor an unrelated commit tries again.
+    # Drift is still repaired, and neither a restart, `follow` nor an unrelated commit tries again.
     await bench.restart()
+    await site.request(f"{REQUEST_WITHOUT_RETRY}1")
     await site.admin.delete(site.path("configmaps", "same"))
     commit = bench.push(*documents)
 
@@ -241,6 +243,21 @@ async def test_a_restart_that_renders_other_names_and_timestamps_continues_the_r
     await bench.restart()
     await bench.site.until_ready()
     assert bench.ran == ["random-a"]
+
+
+async def test_a_hook_gives_the_author_of_a_render_no_further_right(bench: HookBench) -> None:
+    migrate = job("migrate", helm(BOTH, policy="hook-succeeded"))
+    bench.denied = {("delete", "Job"), ("delete", "ConfigMap")}
+    await apply(bench, config_map("app"), migrate)
+
+    bench.push(config_map("app", annotations=helm(BOTH, policy="hook-succeeded")), migrate)
+    assert [item["object"] for item in await bench.site.until_held("RenderNotAuthorized")] == ["ConfigMap/lab/app"]
+
+    bench.denied = {("edit", "Job")}
+    bench.push(config_map("app", "2"), migrate)
+    await bench.until_waiting("no hook runs")
+    assert [item["object"] for item in await bench.site.until_held("RenderNotAuthorized")] == ["Job.batch/lab/migrate"]
+    assert (bench.ran, await bench.get_value()) == (["migrate"], "1")
 
 
 async def test_nothing_runs_or_changes_while_a_hook_may_not_start(bench: HookBench) -> None:
