@@ -1,4 +1,4 @@
-"""Hook documents, and a Sync that runs them on a server without a Job controller."""
+"""Hook documents, and a Sync that runs them with the test in place of the Job controller."""
 
 import asyncio
 from collections.abc import AsyncIterator
@@ -35,7 +35,8 @@ def argo(events: str, *, wave: int = 0, policy: str = "") -> dict[str, str]:
 
 def job(name: str, annotations: dict[str, str], **spec: Any) -> str:
     pod = {"restartPolicy": "Never", "containers": [{"name": "task", "image": "example.net/task:1"}]}
-    fields = {"template": {"spec": pod}, **spec}
+    # A real Job controller leaves such a Job alone, so the test decides how it ends.
+    fields = {"managedBy": "example.net/tests", "template": {"spec": pod}, **spec}
     return manifest("Job", name, api_version="batch/v1", metadata={"annotations": annotations}, spec=fields)
 
 
