@@ -117,6 +117,7 @@ def build_manifest(saved: JsonObject, backup: Backup, uids: Mapping[str, str]) -
         # Its worker must neither write the old spec nor delete by its policies. The Sync decides on the mode.
         obj["spec"]["mode"] = "report"
     elif obj["kind"] == "Inventory":
+        obj["spec"].pop("hooks", None)  # so that they run again: what they made is not in the backup
         for entry in obj["spec"].get("entries", ()):
             if entry.get("kind") == "NetworkControllerConfig":
                 entry.pop("declaredDigest", None)  # so that the Sync applies it, even if Git has not changed
@@ -184,7 +185,7 @@ def _build_config_status(status: JsonObject, _backup: Backup) -> JsonObject:
 
 _STATUS_BUILDERS: Final[Mapping[str, Callable[[JsonObject, Backup], JsonObject]]] = {
     "GitSource": lambda status, backup: {**_omit(status, "rejected"), "restored": {"backupTime": backup.created}},
-    "Sync": lambda status, _backup: _omit(status, "held", "drift"),
+    "Sync": lambda status, _backup: _omit(status, "held", "drift", "hooks"),
     "Inventory": lambda _status, _backup: {},
     "CiscoDevice": lambda status, _backup: _select(status, "retired"),
     "IOSXEConfig": _build_config_status,

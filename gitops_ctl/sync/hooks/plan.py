@@ -28,10 +28,19 @@ from gitops_ctl.sync.model import (
     short_digest,
 )
 
-TASK_KINDS: Final = frozenset({GroupKind("batch", "Job"), GroupKind("", "Pod"), GroupKind("argoproj.io", "Workflow")})
+TASK_KINDS: Final = frozenset(
+    {
+        GroupKind("batch", "Job"),
+        GroupKind("", "Pod"),
+        *(GroupKind("argoproj.io", kind) for kind in ("Workflow", "AnalysisRun")),
+        *(GroupKind("tekton.dev", kind) for kind in ("PipelineRun", "TaskRun")),
+    }
+)
 """Kinds that run to completion, and so are replaced in each run. Any other hook is updated in place."""
 
 TTL: Final = "ttlSecondsAfterFinished"
+
+INCOMPLETE: Final = "no hook runs and nothing changes while a document of the Sync has an error"
 
 _NEVER_DELETED: Final = CONTAINER_KINDS | {CLAIM, VOLUME}
 _FOLLOWS_GIT: Final = (ApplyMode.SHARED, ApplyMode.OVERRIDE)

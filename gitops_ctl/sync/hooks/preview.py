@@ -23,7 +23,7 @@ async def preview_hooks(
             hooks,
             DiffAction.HELD,
             ErrorCode.OBJECTS_HELD,
-            "no hook runs and nothing changes while a document of the Sync has an error",
+            plan.INCOMPLETE,
         )
     if run is None:
         evidence = [InventoryEntry(desired.id, desired.gvk.version) for desired in plan.list_evidence(state)]

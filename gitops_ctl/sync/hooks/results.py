@@ -26,13 +26,15 @@ def compute_result(hook: Hook, live: JsonObject, *, now_s: float) -> ObjectHealt
 
 def compute_task_result(live: JsonObject) -> ObjectHealth:
     """Unlike for health, a suspended Job and a running Pod have not succeeded, and a Pod can fail."""
-    if get_str(live, "kind") == "Job":
-        conditions = (item for item in get_objects(live, "status", "conditions") if get_str(item, "status") == "True")
-        outcomes = {get_str(item, "type"): item for item in conditions}
+    kind, conditions = get_str(live, "kind"), get_objects(live, "status", "conditions")
+    if kind == "Job":
+        outcomes = {get_str(item, "type"): item for item in conditions if get_str(item, "status") == "True"}
+    elif kind in ("PipelineRun", "TaskRun"):
+        words = {("Succeeded", "True"): "Succeeded", ("Succeeded", "False"): "Failed"}
+        outcomes = {words.get((get_str(item, "type"), get_str(item, "status")), ""): item for item in conditions}
     else:
         outcomes = {get_str(live, "status", "phase"): get_object(live, "status")}
-    if (failure := outcomes.get("Failed") or outcomes.get("Error")) is not None:
-        return ObjectHealth(
-            HealthStatus.FAILED, get_str(failure, "message") or get_str(failure, "reason") or "see its logs"
-        )
-    return CURRENT if outcomes.keys() & {"Complete", "Succeeded"} else RUNNING
+    for word in outcomes.keys() & {"Failed", "Error", "Inconclusive"}:
+        cause = get_str(outcomes[word], "message") or get_str(outcomes[word], "reason")
+        return ObjectHealth(HealthStatus.FAILED, cause or "see its logs")
+    return CURRENT if outcomes.keys() & {"Complete", "Succeeded", "Successful"} else RUNNING

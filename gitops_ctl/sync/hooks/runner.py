@@ -76,7 +76,9 @@ class HookRunner:
         """Make the planned applies and run the hooks that are due. Repairs and the Sync's own document never wait."""
         context, render, own = self._context, self._inputs.sync.spec.render, get_sync_id(self._inputs.sync)
         runs_hooks = render is not None and render.hooks == "Run"
-        if not runs_hooks or (self._state.complete and not self._state.hooks):
+        has_none = runs_hooks and self._state.complete and not self._state.hooks
+        # The prune must not delete a hook that is still running.
+        if not runs_hooks or (has_none and (self._run is None or await self._let_finish(self._run))):
             await apply_stages(context, applies)
             if self._run is not None:
                 await context.save_inventory(hooks={})
@@ -84,7 +86,7 @@ class HookRunner:
         self._pending = [action for action in applies if action.reason not in REPAIRS and action.id != own]
         await apply_stages(context, [action for action in applies if action.reason in REPAIRS or action.id == own])
         try:
-            if await self._select_run():
+            if not has_none and await self._select_run():
                 while await self._advance():
                     pass
         except HookHeld:
@@ -113,7 +115,7 @@ class HookRunner:
         """Continue the recorded run or start a new one. Return False if neither can be done yet."""
         state, inputs, run = self._state, self._inputs, self._run
         if not state.complete:
-            return self._wait("no hook runs and nothing changes while a document of the Sync has an error", poll_s=None)
+            return self._wait(plan.INCOMPLETE, poll_s=None)
         key = digest([inputs.commit, inputs.sync.metadata.generation])
         # The same inputs can give other content after a restart, if the chart has a timestamp.
         if run is not None and (run.digest == state.content or run.inputs == key):

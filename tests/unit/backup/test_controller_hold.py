@@ -50,3 +50,8 @@ def test_the_next_apply_of_the_sync_ends_the_hold_and_is_not_skipped():
     entries = [{"kind": kind, "declaredDigest": "1"} for kind in ("NetworkControllerConfig", "ConfigMap")]
     inventory = build_manifest(an_object("Inventory", spec={"entries": entries}), a_backup(), {})
     assert [entry.get("declaredDigest") for entry in inventory["spec"]["entries"]] == [None, "1"]
+
+
+def test_a_restored_inventory_does_not_say_that_the_hooks_have_run():
+    saved = an_object("Inventory", spec={"entries": [], "hooks": {"phase": "Done"}})
+    assert build_manifest(saved, a_backup(), {})["spec"] == {"entries": []}

@@ -95,6 +95,9 @@ def test_no_delete_policy_removes_an_object_that_holds_data() -> None:
         ("Pod", {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}, HealthStatus.IN_PROGRESS),
         ("Pod", {"phase": "Failed"}, HealthStatus.FAILED),
         ("Pod", {"phase": "Succeeded"}, HealthStatus.CURRENT),
+        ("AnalysisRun", {"phase": "Successful"}, HealthStatus.CURRENT),
+        ("TaskRun", {"conditions": [{"type": "Succeeded", "status": "Unknown"}]}, HealthStatus.IN_PROGRESS),
+        ("PipelineRun", {"conditions": [{"type": "Succeeded", "status": "False"}]}, HealthStatus.FAILED),
         ("Workflow", {"phase": "Error"}, HealthStatus.FAILED),
     ],
 )

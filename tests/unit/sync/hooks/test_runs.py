@@ -187,6 +187,18 @@ async def test_a_new_commit_waits_for_a_running_hook_and_a_deleted_one_has_faile
     assert (len(bench.ran), await bench.get_value()) == (2, None)
 
 
+async def test_a_commit_that_removes_the_last_hook_lets_it_finish(bench: HookBench) -> None:
+    bench.outcomes["migrate"] = None
+    first = bench.push(config_map("app"), job("migrate", helm(BOTH)))
+    await bench.sync()
+    await bench.until_waiting("/migrate")
+    bench.push(config_map("app"))
+    await bench.until_waiting(f"of {first}")
+    assert (list(await bench.list_jobs()), await bench.get_value()) == (["migrate"], None)
+    bench.outcomes.clear()
+    await until(bench.get_value)
+
+
 async def test_a_hook_that_is_late_fails_until_it_succeeds(bench: HookBench) -> None:
     bench.outcomes["migrate"] = None
     bench.push(config_map("app"), job("migrate", helm(BOTH)))
