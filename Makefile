@@ -1,7 +1,7 @@
 # `make` lists the targets. Each one creates .venv from the lock file when needed.
 
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-all test-slow test-pods test-tools check sim faults bench soak peers conformance docs dist
+.PHONY: help demo demo-lab demo-cni demo-topology demo-rollout demo-controllers test test-all test-slow test-newest test-pods test-tools check sim faults bench soak peers conformance docs dist
 MAKEFLAGS += --no-print-directory
 
 BIN := .venv/bin
@@ -21,6 +21,7 @@ help:
 	@echo 'make demo-controllers  sites and IP pools go from a drift report to a simulated Catalyst Center'
 	@echo 'make test          the quick tests of every package, and the main job on a real API server; compiles nothing'
 	@echo 'make test-all      also the slow tests (make test-slow): browser, Kueue, Gitea; netconfd with YANG=DIR NAC=DIR'
+	@echo 'make test-newest   compiles the newest Kubernetes and Gitea, and runs the tests that depend on their releases'
 	@echo 'make test-pods     builds the image and runs the chart in real Pods: on kind, or as root on a node of its own'
 	@echo 'make check         format, lint, types, layers, sizes, generated files: what a commit must pass'
 	@echo 'make sim           a fault at every I/O point of every simulation, for hours; a part: make sim ONLY=rollout'
@@ -67,7 +68,10 @@ test: .venv/.synced
 test-slow: test-tools .venv/.synced
 	@$(BIN)/python -m tools.peers --beside $(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier slow
 
-# The conformance tests use one core, so they run while the slow tests' components are still being compiled.
+test-newest: test-tools .venv/.synced
+	@$(PYTEST) -n 4 $(SPREAD) -m 'not soak' --tier newest
+
+# The slow tests come last, because their components are compiled meanwhile.
 test-all: test-tools .venv/.synced
 ifneq ($(YANG)$(NAC)$(CONTROLLERS),)
 	@$(BIN)/python -m tools.peers --beside $(MAKE) -j1 test conformance test-slow
@@ -119,7 +123,7 @@ ifneq ($(YANG)$(NAC)$(if $(CONTROLLERS),,required),)
 	@test -d '$(NAC)' || { echo 'make conformance: set NAC to a directory of Network as Code projects for IOS-XE (NAC=$(NAC))' >&2; exit 2; }
 	@GITOPS_CTL_YANG="$$(realpath '$(YANG)')" GITOPS_CTL_NAC="$$(realpath '$(NAC)')" $(if $(YANG_OPER),GITOPS_CTL_YANG_OPER='$(abspath $(YANG_OPER))') \
 		$(if $(RELEASES),GITOPS_CTL_YANG_RELEASES='$(abspath $(RELEASES))') \
-		$(PYTEST) tests/conformance -m 'not soak' --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py) \
+		$(PYTEST) -n 2 $(SPREAD) tests/conformance -m 'not soak' --ignore tests/conformance/controllers $(if $(YANG_OPER),,--ignore tests/conformance/test_operational.py) \
 		$(if $(RELEASES),,--ignore tests/conformance/test_releases.py)
 endif
 

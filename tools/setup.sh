@@ -40,7 +40,6 @@ need git git git git git
 if [ "$MODE" = test-tools ]; then
     need ssh openssh-client openssh-clients openssh-client openssh
     need sshd openssh-server openssh-server openssh-server openssh
-    need gcc "gcc libc6-dev" "gcc glibc-devel" build-base gcc
     need promtool prometheus golang-github-prometheus prometheus prometheus
     need npm npm npm npm node
     command -v chromium-browser >/dev/null 2>&1 || need chromium chromium chromium chromium chromium

@@ -11,6 +11,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import aiohttp
+import pytest
 
 from tests.doubles.apiserver import FakeApiServer
 from tests.support.runner.processes import pauses_s
@@ -176,3 +177,11 @@ def config_map(name: str, data: Mapping[str, str] | None = None, **metadata: Any
 
 def random_name(prefix: str) -> str:
     return f"{prefix}-{secrets.token_hex(4)}"
+
+
+WITH_NEWEST = pytest.mark.parametrize(
+    "real_server",
+    ["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("newest")])],
+    indirect=True,
+)
+"""For what the packaged Kubernetes words differently, or cannot do with its etcd."""

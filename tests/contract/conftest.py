@@ -12,14 +12,16 @@ import pytest
 from tests.contract.client import DEFINITIONS, Api, random_name
 from tests.contract.widgets import Widgets, definition
 from tests.doubles.apiserver import FakeApiServer
+from tests.support.runner.tiers import prefers_newest
 
 AGENT = {"User-Agent": "contract/1"}
 
 
-@pytest.fixture(params=["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("newest")])])
+@pytest.fixture(params=["fake", pytest.param("real", marks=[pytest.mark.cluster, pytest.mark.needs("either")])])
 def real_server(request: pytest.FixtureRequest) -> Any:
-    """The handle of the Kubernetes release that the double imitates, None for the double."""
-    return request.getfixturevalue("newest_control_plane") if request.param == "real" else None
+    """The handle of a real server, None for the double. The double imitates the newest release."""
+    plane = "newest_control_plane" if prefers_newest(request.config) else "control_plane"
+    return request.getfixturevalue(plane) if request.param == "real" else None
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from tests.contract.client import DEFINITIONS, Api
+from tests.contract.client import DEFINITIONS, WITH_NEWEST, Api
 from tests.contract.widgets import Widgets, definition
 
 pytestmark = pytest.mark.contract
@@ -151,7 +151,6 @@ async def test_a_null_is_dropped_unless_it_means_something(api: Api, widgets: Wi
             ),
             True,
         ),
-        ({"size": 9}, ("FieldValueInvalid", "spec.size", "Invalid value: size must stay below nine"), False),
         ({"size": 1, "name": "bad"}, ("FieldValueForbidden", "spec", "Forbidden: the name bad is taken"), False),
     ],
 )
@@ -168,6 +167,12 @@ async def test_what_breaks_the_schema_is_invalid_and_says_where(
     assert reply.causes == sorted([cause, *([UNCHECKED] if blocks else [])])
 
 
+@WITH_NEWEST
+async def test_a_rule_on_an_object_names_its_field_and_no_value(api: Api, widgets: Widgets) -> None:
+    cause = ("FieldValueInvalid", "spec.size", "Invalid value: size must stay below nine")
+    await test_what_breaks_the_schema_is_invalid_and_says_where(api, widgets, {"size": 9}, cause, blocks=False)
+
+
 async def test_the_end_of_a_pattern_is_the_end_of_the_text(api: Api, widgets: Widgets) -> None:
     assert (await api.create(widgets.path, widgets.one("one", {"size": 1, "line": "a\nb"}))).status == 201
     reply = await api.create(widgets.path, widgets.one("two", {"size": 1, "line": "a \n"}))
@@ -182,6 +187,7 @@ async def test_several_faults_are_told_at_once(api: Api, widgets: Widgets) -> No
     assert reply.body["message"].startswith(f'Widget.{widgets.group} "one" is invalid: [')
 
 
+@WITH_NEWEST
 async def test_a_transition_rule_compares_with_the_stored_value(api: Api, widgets: Widgets) -> None:
     await api.create(widgets.path, widgets.one("one", {"size": 1}))
     assert (await api.merge(widgets.at("one"), {"spec": {"fixed": "a"}})).status == 200
@@ -191,6 +197,7 @@ async def test_a_transition_rule_compares_with_the_stored_value(api: Api, widget
     assert (await api.merge(widgets.at("one"), {"spec": {"fixed": None}})).status == 200
 
 
+@WITH_NEWEST
 async def test_a_transition_rule_in_a_keyed_list_finds_the_item_by_its_key(api: Api, widgets: Widgets) -> None:
     def ports(*pairs: tuple[str, int]) -> dict[str, Any]:
         return {"size": 1, "ports": [{"name": name, "port": port} for name, port in pairs]}

@@ -5,7 +5,7 @@ import json
 
 import pytest
 
-from tests.contract.client import Api, config_map
+from tests.contract.client import WITH_NEWEST, Api, config_map
 from tests.contract.widgets import Widgets
 
 pytestmark = pytest.mark.contract
@@ -103,6 +103,7 @@ async def test_a_token_and_a_version_do_not_go_together(api: Api, maps: str) -> 
     assert (reply.status, reply.body["reason"]) == (400, "BadRequest")
 
 
+@WITH_NEWEST
 async def test_a_token_from_before_the_compaction_is_expired(api: Api, maps: str) -> None:
     await some(api, maps, "a", "b")
     await api.compact()

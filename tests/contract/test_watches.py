@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from tests.contract.client import Api, config_map
+from tests.contract.client import WITH_NEWEST, Api, config_map
 from tests.contract.widgets import Widgets
 
 pytestmark = pytest.mark.contract
@@ -107,6 +107,7 @@ async def test_a_stream_ends_with_its_time_and_a_bookmark_before(api: Api, maps:
     assert "name" not in bookmark["metadata"]
 
 
+@WITH_NEWEST
 async def test_a_streaming_list_ends_its_beginning_with_a_bookmark(api: Api, maps: str) -> None:
     await api.create(maps, mine("one"))
     await api.create(maps, mine("two"))
@@ -125,6 +126,7 @@ async def test_a_streaming_list_must_say_which_versions_it_takes(api: Api, maps:
     assert "resourceVersionMatch" in reply.body["message"]
 
 
+@WITH_NEWEST
 async def test_a_version_that_is_too_old_is_an_error_event_in_a_good_stream(api: Api, widgets: Widgets) -> None:
     await api.create(widgets.path, widgets.one("one", {"size": 1}))
     await api.compact()

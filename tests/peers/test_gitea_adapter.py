@@ -99,6 +99,7 @@ async def test_P12_one_without_any_difference_is_opened_too_so_the_check_is_ours
     assert forge.repo.pull(made.number)["changed_files"] == 0
 
 
+@pytest.mark.needs("newest")
 async def test_the_text_has_an_optimistic_lock(forge):
     first = await opened(forge)
     second = await forge.adapter.update(first, body="ours")

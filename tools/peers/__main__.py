@@ -1,4 +1,4 @@
-"""`python -m tools.peers`: download or build everything that tests need into the user's cache and say what is there.
+"""`python -m tools.peers`: download or build everything that `make test-all` needs into the user's cache and say what is there.
 
 `python -m tools.peers --beside COMMAND ...` runs the command at once and builds beside it, quietly: whoever needs a component waits for
 it and shows what is being built.  The exit code is the command's; an interrupt ends the command too (130).
@@ -22,7 +22,7 @@ from gitops_ctl.local.programs.builder import ProgramBuilder
 from gitops_ctl.local.programs.cache import get_programs_cache
 from gitops_ctl.local.programs.conda import HELM_PACKAGES, KUSTOMIZE_PACKAGE, install_package, is_supported_platform
 from gitops_ctl.local.programs.manifests import fetch_module_files
-from gitops_ctl.local.programs.recipes import CONTROL_PLANE, GITEA, KUEUE, KWOK, NFD
+from gitops_ctl.local.programs.recipes import KUEUE, KWOK, NFD
 from gitops_ctl.local.progress import Progress, open_progress
 from tools.peers.beside import run_beside
 from tools.peers.descriptions import GITHUB, load_description
@@ -31,7 +31,7 @@ from tools.peers.signing_tools import install_signing_tools
 from tools.peers.sops import SOPS
 
 # What the most tests wait for comes first; tests/support/runner/scheduling.py orders the tests in the same way.
-_COMPILED = ((GITEA,), (KWOK,), (NFD,), (KUEUE,), (KUEUE_MANAGER,), CONTROL_PLANE)
+_COMPILED = (KWOK, NFD, KUEUE, KUEUE_MANAGER)
 
 
 async def fetch_quick(progress: Progress) -> int:
@@ -50,8 +50,8 @@ async def build_all(progress: Progress) -> int:
     """Have every component; returns how many programs and published files there are."""
     programs = await fetch_quick(progress) + 1
     await find_gitea(progress=progress)
-    for group in _COMPILED:
-        programs += len(await ProgramBuilder(progress=progress).ensure_programs(group))
+    for recipe in _COMPILED:
+        programs += len(await ProgramBuilder(progress=progress).ensure_programs((recipe,)))
     files = 0
     for published in (KUEUE_CRDS, KUEUE_WEBHOOKS, NFD_CRDS, STAGES):
         progress.update(f"manifests of {published.module}")

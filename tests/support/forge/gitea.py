@@ -31,11 +31,12 @@ from typing import Any, TypeVar
 import pytest
 
 from gitops_ctl.core.clock import SystemClock
-from gitops_ctl.local.git.gitea import BOT, OWNER, GiteaServer, build_gitea
+from gitops_ctl.local.git.gitea import BOT, OWNER, GiteaServer, build_gitea, find_gitea
 from gitops_ctl.local.git.server import build_git_environment
 from gitops_ctl.local.progress import LineProgress
 from tests.support.git.repositories import RepoBuilder
 from tests.support.runner.processes import until
+from tests.support.runner.tiers import prefers_newest
 
 REVIEWERS = ("network-author", "change-approver", "second-approver", "stranger")
 Result = TypeVar("Result")
@@ -326,21 +327,22 @@ class _Loop:
 
 
 @pytest.fixture(scope="session")
-def gitea(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHandle]:
-    """The server of this test process, with an instance key: the built 1.26, whose API the adapter is held to."""
-    yield from _running(tmp_path_factory.mktemp("gitea"), signs_merges=True)
+def gitea(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Iterator[GiteaHandle]:
+    """The server of this test process, with an instance key. The tier decides its release."""
+    yield from _running(tmp_path_factory.mktemp("gitea"), pytestconfig, signs_merges=True)
 
 
 @pytest.fixture
-def gitea_unsigned(tmp_path_factory: pytest.TempPathFactory) -> Iterator[GiteaHandle]:
+def gitea_unsigned(tmp_path_factory: pytest.TempPathFactory, pytestconfig: pytest.Config) -> Iterator[GiteaHandle]:
     """A second one that signs nothing; few tests need it, and it would cost more while it waits for them than to start."""
-    yield from _running(tmp_path_factory.mktemp("gitea-unsigned"), signs_merges=False)
+    yield from _running(tmp_path_factory.mktemp("gitea-unsigned"), pytestconfig, signs_merges=False)
 
 
-def _running(directory: Path, *, signs_merges: bool) -> Iterator[GiteaHandle]:
+def _running(directory: Path, config: pytest.Config, *, signs_merges: bool) -> Iterator[GiteaHandle]:
     loop = _Loop()
     try:
-        program = loop.run(build_gitea(progress=LineProgress(sys.__stderr__ or sys.stderr)))
+        find = build_gitea if prefers_newest(config) else find_gitea
+        program = loop.run(find(progress=LineProgress(sys.__stderr__ or sys.stderr)))
         server = GiteaServer(program, directory, clock=SystemClock(), signs_merges=signs_merges)
         loop.run(server.start())
         try:

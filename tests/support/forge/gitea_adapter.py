@@ -1,6 +1,7 @@
 """The forge adapter on a real Gitea, validated against the server's own OpenAPI description."""
 
 import json
+import re
 import ssl
 import urllib.request
 from collections.abc import AsyncIterator, Iterator
@@ -46,7 +47,10 @@ def described_by(gitea: GiteaHandle) -> Interface:
     context = ssl.create_default_context(cafile=str(gitea.ca_file))
     with urllib.request.urlopen(f"{gitea.url}/swagger.v1.json", context=context, timeout=30) as reply:
         tree = openapi_of_swagger(json.loads(reply.read()))
-    return Interface(tree, operations=OPERATIONS, base=f"{gitea.url}/api/v1", tolerated=NIL)
+    # For a commit without a status, 1.25 answers with an empty state, which its own description does not list.
+    is_older = tree["info"]["version"].startswith("1.25.")
+    tolerated = re.compile(f"{NIL.pattern}|state: '' is not one of") if is_older else NIL
+    return Interface(tree, operations=OPERATIONS, base=f"{gitea.url}/api/v1", tolerated=tolerated)
 
 
 @dataclass

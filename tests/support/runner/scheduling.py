@@ -30,13 +30,13 @@ from gitops_ctl.core.system.file_lock import lock_path
 from gitops_ctl.local.cluster.kueue import find_kueue
 from gitops_ctl.local.cluster.kwok import find_kwok
 from gitops_ctl.local.cluster.nfd import find_nfd
-from gitops_ctl.local.git.gitea import build_gitea
+from gitops_ctl.local.git.gitea import build_gitea, find_gitea
 from gitops_ctl.local.programs.binaries import build_binaries, find_binaries
 from gitops_ctl.local.programs.builder import ProgramBuilder
-from gitops_ctl.local.programs.recipes import CONTROL_PLANE, GITEA, KUBERNETES, KUEUE, KWOK, NFD
+from gitops_ctl.local.programs.recipes import KUBERNETES, KUEUE, KWOK, NFD
 from gitops_ctl.local.progress import LineProgress, stderr_progress
 from gitops_ctl.local.state import SystemDirectory
-from tests.support.runner.tiers import QUICK
+from tests.support.runner.tiers import QUICK, prefers_newest, uses
 from tools.peers.kueue_manager import KUEUE_MANAGER, find_kueue_manager
 
 NEEDS_COMPONENTS = ("cluster", "contract", "peers", "e2e")
@@ -114,25 +114,22 @@ def needs_components(item: pytest.Item) -> bool:
     return named or "control_plane" in getattr(item, "fixturenames", ())
 
 
-def uses(prefix: str) -> Callable[[pytest.Item], bool]:
-    """Whether a test has a fixture whose name begins like this, or names the component in a mark `needs`."""
-
-    def does(item: pytest.Item) -> bool:
-        marked = [name for mark in item.iter_markers("needs") for name in mark.args]
-        return any(name.startswith(prefix) for name in (*getattr(item, "fixturenames", ()), *marked))
-
-    return does
+def needs_newest_kubernetes(item: pytest.Item) -> bool:
+    """The mark `needs("newest")` on a test of Gitea means the newest Gitea."""
+    is_asked = uses("newest")(item) or (uses("either")(item) and prefers_newest(item.config))
+    return is_asked and not uses("gitea")(item)
 
 
-# In the order in which `python -m tools.peers` builds them.
+# In the order in which `python -m tools.peers` builds them. It leaves out the last two.
 COMPONENTS = (
     Component("control plane", needs_components, find_binaries),
-    Component("forge", uses("gitea"), build_gitea),
+    Component("forge", uses("gitea"), find_gitea),
     Component("kwok", uses("kwok"), find_kwok),
     Component("nfd", uses("nfd"), find_nfd),
     Component("kueue", uses("kueue"), find_kueue),
     Component("manager of kueue", uses("kueue_manager"), find_kueue_manager),
-    Component("newest Kubernetes", uses("newest"), build_binaries),
+    Component("newest forge", lambda item: uses("gitea")(item) and prefers_newest(item.config), build_gitea),
+    Component("newest Kubernetes", needs_newest_kubernetes, build_binaries),
 )
 
 
@@ -185,10 +182,8 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> LoadFileSche
 
 @cache
 def are_built() -> bool:
-    """Whether every component that has to be compiled is in the cache."""
-    return bool(
-        ProgramBuilder(progress=stderr_progress()).find_built((*CONTROL_PLANE, GITEA, KWOK, NFD, KUEUE, KUEUE_MANAGER))
-    )
+    """Whether every component that the slow tier compiles is in the cache."""
+    return bool(ProgramBuilder(progress=stderr_progress()).find_built((KWOK, NFD, KUEUE, KUEUE_MANAGER)))
 
 
 @pytest.hookimpl(optionalhook=True)

@@ -1,7 +1,10 @@
-"""The two tiers of tests: `--tier quick` is `make test`, and `--tier slow` is what `make test-all` adds.
+"""The tiers of tests: `--tier quick` is `make test`, and `--tier slow` is what `make test-all` adds.
 
 A test is slow if it is marked `slow`, if it needs a component that is compiled or comes from npm, or if it is in one of
 `SLOW_DIRECTORIES` and not marked `quick`. Every other test is quick.
+
+Both use the packaged Kubernetes and Gitea. `--tier newest` is `make test-newest`: the tests that need the newest releases,
+which take over half an hour of CPU to compile, and once more those that can use either.
 """
 
 import asyncio
@@ -9,6 +12,7 @@ import os
 import re
 import shutil
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -19,9 +23,9 @@ from gitops_ctl.local.programs.conda import is_supported_platform
 from gitops_ctl.local.progress import stderr_progress
 from tools.peers.signing_tools import install_signing_tools
 
-QUICK, SLOW = "quick", "slow"
+QUICK, SLOW, NEWEST = "quick", "slow", "newest"
 SLOW_DIRECTORIES = tuple(f"tests/{name}/" for name in ("cluster", "e2e", "peers", "simulation"))
-_SLOW_FIXTURES = ("newest", "gitea", "kwok", "nfd", "kueue", "github_interface", "enterprise_interface")
+_SLOW_FIXTURES = ("gitea", "kwok", "nfd", "kueue", "github_interface", "enterprise_interface")
 _FORBIDDEN_PROGRAMS = ("chromedriver", "gcc", "go", "netconfd", "npm", "promtool", "ssh", "sshd")
 _MAIN_JOB = "tests/e2e/test_readme.py"
 _TEST_FUNCTION = re.compile(r"^\s*(?:async )?def test_", re.MULTILINE)
@@ -30,11 +34,36 @@ _left = pytest.StashKey[dict[str, int]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--tier", choices=(QUICK, SLOW), help="run one tier of tests; see tests/support/runner/tiers.py")
+    parser.addoption(
+        "--tier", choices=(QUICK, SLOW, NEWEST), help="run one tier of tests; see tests/support/runner/tiers.py"
+    )
+
+
+def uses(prefix: str) -> Callable[[pytest.Item], bool]:
+    """Whether a test has a fixture whose name begins like this, or names the component in a mark `needs`."""
+
+    def does(item: pytest.Item) -> bool:
+        marked = [name for mark in item.iter_markers("needs") for name in mark.args]
+        return any(name.startswith(prefix) for name in (*getattr(item, "fixturenames", ()), *marked))
+
+    return does
+
+
+def prefers_newest(config: pytest.Config) -> bool:
+    """Whether tests that can use either release get the newest. So they do in a run without a tier, which selects all."""
+    return config.getoption("tier") in (None, NEWEST)
+
+
+def is_in_tier(item: pytest.Item, tier: str) -> bool:
+    """Whether a run of this tier has the test."""
+    can_use_either = uses("gitea")(item) or uses("either")(item)
+    return find_tier(item) == tier or (tier == NEWEST and can_use_either)
 
 
 def find_tier(item: pytest.Item) -> str:
-    """Return the tier of a test."""
+    """Return the first tier that has a test."""
+    if uses(NEWEST)(item):
+        return NEWEST
     if item.get_closest_marker(SLOW) or item.get_closest_marker("needs"):
         return SLOW
     if any(name.startswith(_SLOW_FIXTURES) for name in getattr(item, "fixturenames", ())):
@@ -57,8 +86,8 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 def pytest_select_tier(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Deselect the other tier."""
     if tier := config.getoption("tier"):
-        others = [item for item in items if find_tier(item) != tier]
-        items[:] = [item for item in items if find_tier(item) == tier]
+        others = [item for item in items if not is_in_tier(item, tier)]
+        items[:] = [item for item in items if is_in_tier(item, tier)]
         config.hook.pytest_deselected(items=others)
         if tier == QUICK and config.args_source is pytest.Config.ArgsSource.TESTPATHS and not config.option.keyword:
             require_every_package(config.rootpath, {item.nodeid for item in items})

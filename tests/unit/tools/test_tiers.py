@@ -17,6 +17,7 @@ FILES = {
     "def test_plain(): assert subprocess.run(['gcc']).returncode == 127\n"
     "@pytest.mark.slow\ndef test_marked(): ...\n"
     "@pytest.mark.needs('kueue')\ndef test_needs(): ...\n"
+    "@pytest.mark.needs('newest')\ndef test_newest(): ...\n"
     "def test_fixture(gitea): ...\n",
     "tests/cluster/test_b.py": "def test_cluster(): ...\n",
     "tests/e2e/test_c.py": "import pytest\n@pytest.mark.quick\ndef test_chosen(): ...\ndef test_other(): ...\n",
@@ -36,8 +37,9 @@ def test_each_test_is_in_one_tier_and_the_quick_one_counts_the_rest(tmp_path: Pa
         (tmp_path / name).write_text(text)
     quick, output = run_tier(tmp_path, "quick")
     assert quick == {"plain", "chosen"}
-    assert "\n5 test functions" in output
+    assert "\n6 test functions" in output
     assert run_tier(tmp_path, "slow")[0] == {"marked", "needs", "fixture", "cluster", "other"}
+    assert run_tier(tmp_path, "newest")[0] == {"newest", "fixture"}
 
 
 def test_a_package_without_a_quick_test_is_named(tmp_path: Path) -> None:
