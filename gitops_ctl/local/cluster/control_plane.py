@@ -315,8 +315,9 @@ class ControlPlane:
             "event-ttl": self._options.event_ttl,
         }
         if self._binaries.has_old_etcd:
-            # Streaming lists wait for progress notifications that this etcd does not send.
-            flags["feature-gates"] = "WatchList=false"
+            # Both features wait for progress notifications that this etcd does not send.
+            estimates = ",SizeBasedListCostEstimate=false" if self._binaries.estimates_list_cost else ""
+            flags["feature-gates"] = f"WatchList=false{estimates}"
         if self._options.durable:
             flags["encryption-provider-config"] = self.directory.encryption_config
         if self._options.api_versions:
@@ -351,7 +352,8 @@ class ControlPlane:
             "use-service-account-credentials": "true",
             "service-account-private-key-file": signing_key,
             "root-ca-file": self.directory.certs / "ca.crt",
-            "controllers": "*,bootstrapsigner,tokencleaner",
+            # Simulated Nodes attach no volume, and that controller would look for one ten times a second.
+            "controllers": "*,bootstrapsigner,tokencleaner,-attachdetach",
             "leader-elect": "false",
             # It needs no port: readiness is detected from its effects.
             "secure-port": 0,

@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -28,7 +29,12 @@ CONTROL_PLANE_PACKAGES = (KUBERNETES_SERVER, KUBERNETES_CLIENT, ETCD_PACKAGE)
 
 @dataclass(frozen=True, slots=True)
 class Binaries:
-    """Absolute paths of the programs. `has_old_etcd` is set for etcd 3.4, which takes different flags."""
+    """Absolute paths of the programs.
+
+    Attributes:
+        has_old_etcd: etcd is 3.4, which takes different flags.
+        estimates_list_cost: the API server is 1.34 or newer. An older one does not know that feature gate.
+    """
 
     etcd: Path
     kube_apiserver: Path
@@ -36,6 +42,7 @@ class Binaries:
     kube_scheduler: Path
     kubectl: Path
     has_old_etcd: bool = False
+    estimates_list_cost: bool = True
 
 
 def find_asset_binaries(environment: Mapping[str, str] = os.environ) -> Binaries | None:
@@ -59,7 +66,8 @@ async def find_binaries(*, progress: Progress, directory: SystemDirectory | None
         GitopsError: see `install_package` and `ProgramBuilder.ensure_programs`.
     """
     if assets := find_asset_binaries():
-        return replace(assets, has_old_etcd=await _is_old_etcd(assets.etcd))
+        etcd, server = await asyncio.gather(_read_version(assets.etcd), _read_version(assets.kube_apiserver))
+        return replace(assets, has_old_etcd=etcd == (3, 4), estimates_list_cost=server >= (1, 34))
     has_data = directory is not None and (directory.etcd / "member").exists()
     if has_data and directory is not None and not directory.old_etcd_marker.exists():
         return await build_binaries(progress=progress)
@@ -109,13 +117,15 @@ def list_assets_warnings(environment: Mapping[str, str] = os.environ) -> list[st
     return [f"warning: {ASSETS_VARIABLE} is not used: {directory} lacks {', '.join(absent)}"] if absent else []
 
 
-async def _is_old_etcd(program: Path) -> bool:
+async def _read_version(program: Path) -> tuple[int, ...]:
+    """Return the major and minor version, or nothing if the program does not tell them."""
     try:
         process = await asyncio.create_subprocess_exec(program, "--version", stdout=asyncio.subprocess.PIPE)
     except OSError:
-        return False  # starting it will report the error
+        return ()  # starting it will report the error
     output, _ = await process.communicate()
-    return output.startswith(b"etcd Version: 3.4.")
+    found = re.search(rb"(\d+)\.(\d+)\.\d", output)
+    return tuple(map(int, found.groups())) if found else ()
 
 
 def _list_missing(directory: str) -> list[str]:

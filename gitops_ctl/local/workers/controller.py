@@ -25,7 +25,7 @@ from gitops_ctl.local.manager import RestartingProcess
 from gitops_ctl.local.processes import ProcessSpec
 from gitops_ctl.local.state import RUNTIME_VARIABLE, SystemDirectory
 from gitops_ctl.local.workers.device import WorkerPod, is_running, parse_pod, write_pod_kubeconfig
-from gitops_ctl.local.workers.runner import RENEW_S, WorkerRunner
+from gitops_ctl.local.workers.runner import BUSY_POLL_S, RENEW_S, WorkerRunner
 from gitops_ctl.local.workers.volumes import mount_volumes
 from gitops_ctl.network.names import WORKER_SELECTOR
 
@@ -76,6 +76,11 @@ class ControllerWorkerRunner(WorkerRunner):
     def start(self) -> None:
         shutil.rmtree(self._home, ignore_errors=True)  # credentials that a killed system left behind
         super().start()
+
+    @property
+    def _poll_s(self) -> float:
+        """Nothing reports a change of the Secrets in a Pod's volumes."""
+        return BUSY_POLL_S if self._pods else super()._poll_s
 
     def _list_processes(self) -> Iterable[RestartingProcess | None]:
         return [local.process for local in self._pods.values()]

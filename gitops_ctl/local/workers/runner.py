@@ -7,18 +7,22 @@ from typing import ClassVar, Final
 
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.errors import GitopsError
+from gitops_ctl.core.periodic import wait_for_event
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import POD
+from gitops_ctl.kube.runtime.informer import Informer, run_informers
 from gitops_ctl.local.manager import RestartingProcess, build_client
 from gitops_ctl.local.processes import ProcessExit, ProcessSpec, ProcessStatus, cancel_task
 from gitops_ctl.local.state import SystemDirectory
 from gitops_ctl.local.workers.device import TOKEN_LIFETIME_S, WorkerPod
 
 RENEW_S: Final = TOKEN_LIFETIME_S / 2
-_POLL_S: Final = 1.0
+BUSY_POLL_S: Final = 1.0
+_IDLE_POLL_S: Final = 15.0
 
 
 class WorkerRunner(ABC):
-    """Polls the worker Pods of one namespace between `start` and `stop`. `title` names the worker in the log."""
+    """Follows the worker Pods of one namespace between `start` and `stop`. `title` names the worker in the log."""
 
     title: ClassVar[str]
 
@@ -58,6 +62,11 @@ class WorkerRunner(ABC):
     async def _stop_processes(self, *, graceful: bool) -> None:
         """Stop every process that was started."""
 
+    @property
+    def _poll_s(self) -> float:
+        """The time between two passes while no Pod changes."""
+        return _IDLE_POLL_S
+
     def _connect(self) -> KubeClient:
         return build_client(self._directory, self._directory.admin_kubeconfig, url=self._url, clock=self._clock)
 
@@ -69,14 +78,20 @@ class WorkerRunner(ABC):
         return RestartingProcess(spec, clock=self._clock, on_change=log_start)
 
     async def _run(self) -> None:
-        last_error = ""
+        last_error, changed = "", asyncio.Event()
         async with self._connect() as client:
-            while True:
-                try:
-                    await self._follow_pods(client)
-                    last_error = ""
-                except (GitopsError, OSError) as error:
-                    if str(error) != last_error:
-                        self._log(f"cannot run {self.title}, retrying: {error}")
-                    last_error = str(error)
-                await self._clock.sleep(_POLL_S)
+            pods = Informer(client, POD, trim=lambda pod: pod, namespace=self._namespace, metadata_only=True)
+            pods.add_handler(lambda _: changed.set())
+            async with run_informers(pods):
+                while True:
+                    changed.clear()
+                    try:
+                        await self._follow_pods(client)
+                        last_error = ""
+                    except (GitopsError, OSError) as error:
+                        if str(error) != last_error:
+                            self._log(f"cannot run {self.title}, retrying: {error}")
+                        last_error = str(error)
+                    await wait_for_event(
+                        changed, clock=self._clock, timeout_s=BUSY_POLL_S if last_error else self._poll_s
+                    )

@@ -214,13 +214,17 @@ async def test_go_is_downloaded_when_the_installed_one_is_too_old(channel, go, m
     assert await golang.ensure_go(progress=QUIET) == package.directory / "go/bin/go"
 
 
-@pytest.mark.parametrize(("version", "is_old"), [("3.4.16", True), ("3.6.5", False)])
-async def test_the_etcd_of_assets_is_asked_for_its_version(tmp_path, monkeypatch, version, is_old):
+@pytest.mark.parametrize(
+    ("etcd", "server", "expected"), [("3.4.16", "1.34.3", (True, True)), ("3.6.5", "1.30.0", (False, False))]
+)
+async def test_assets_are_asked_for_their_versions(tmp_path, monkeypatch, etcd, server, expected):
     for name in binaries.PROGRAMS:
-        (tmp_path / name).write_text(f"#!/bin/sh\necho 'etcd Version: {version}'\n")
+        version = f"etcd Version: {etcd}" if name == "etcd" else f"Kubernetes v{server}"
+        (tmp_path / name).write_text(f"#!/bin/sh\necho '{version}'\n")
         (tmp_path / name).chmod(0o755)
     monkeypatch.setenv(binaries.ASSETS_VARIABLE, str(tmp_path))
-    assert (await binaries.find_binaries(progress=QUIET)).has_old_etcd is is_old
+    found = await binaries.find_binaries(progress=QUIET)
+    assert (found.has_old_etcd, found.estimates_list_cost) == expected
 
 
 async def test_arm64_without_go_builds_the_renderers_with_the_pinned_toolchain(channel, tmp_path, monkeypatch):
