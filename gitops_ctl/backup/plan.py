@@ -23,6 +23,7 @@ from gitops_ctl.backup.model import OWN_RESOURCES, RESOURCES, Backup, format_nam
 from gitops_ctl.core.conditions import format_list
 from gitops_ctl.core.json_value import JsonObject, get_int, get_object, get_objects, get_str
 from gitops_ctl.fleet.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID
+from gitops_ctl.fleet.policy.local_default import build_local_policy
 from gitops_ctl.iosxe.model import SETTLED_REASONS, GrantReason
 
 Action = Literal["create", "replace", "keep"]
@@ -80,7 +81,9 @@ def _choose_action(saved: JsonObject, live: JsonObject | None) -> Action:
     if live is None or get_str(saved, "kind") in OWN_RESOURCES:
         return "create"  # if one of our kinds exists, an interrupted run created it
     if get_label(saved, COMPONENT) == COMPONENT_POLICY:
-        return "replace" if get_label(saved, LABEL_OWNER) or has_other_content(saved, live) else "keep"
+        # The default of a server must not loosen that of a cluster, where rollouts run.
+        is_own = all(has_other_content(saved, default) for default in (live, build_local_policy(live)))
+        return "replace" if get_label(saved, LABEL_OWNER) or is_own else "keep"
     # Anything else may be newer than the backup, such as a changed password.
     return "replace" if is_worker_key(saved) and get_object(saved, "data") and not get_object(live, "data") else "keep"
 

@@ -11,6 +11,7 @@ from gitops_ctl.api.names import FIELD_MANAGER
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.fleet.names import COMPONENT, COMPONENT_POLICY
+from gitops_ctl.fleet.policy.local_default import build_local_policy
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.local.manager import PRODUCT_MANAGER, force_apply
@@ -40,9 +41,13 @@ def load_rendered_objects(path: Path, namespace: str) -> list[JsonObject]:
 
 
 async def install_topology(client: KubeClient, namespace: str, *, create_fleet_policy: bool) -> None:
-    """Apply a volume in place of a storage class, and then what `apply_topology_objects` does."""
+    """Apply a volume in place of a storage class, the chart's objects, and the local form of its fleet policy."""
     await force_apply(client, RestMapper(client), obj=_build_journal_volume(namespace), manager=PRODUCT_MANAGER)
-    await apply_topology_objects(client, namespace, create_fleet_policy=create_fleet_policy)
+    await apply_topology_objects(client, namespace, create_fleet_policy=False)
+    if create_fleet_policy:
+        await _create_fleet_policy(
+            client, build_local_policy(next(filter(_is_policy, load_topology_objects(namespace))))
+        )
 
 
 async def apply_topology_objects(
@@ -58,10 +63,14 @@ async def apply_topology_objects(
     for obj in (namespace_object, *load_topology_objects(namespace)):
         if not quarantine and get_str(obj, "metadata", "name") == "gitops-ctl-quarantine":
             continue
-        if get_str(obj, "metadata", "labels", COMPONENT) != COMPONENT_POLICY:
+        if not _is_policy(obj):
             await force_apply(client, mapper, obj=obj, manager=PRODUCT_MANAGER)
         elif create_fleet_policy:
             await _create_fleet_policy(client, obj)
+
+
+def _is_policy(obj: JsonObject) -> bool:
+    return get_str(obj, "metadata", "labels", COMPONENT) == COMPONENT_POLICY
 
 
 async def _create_fleet_policy(client: KubeClient, policy: JsonObject) -> None:

@@ -357,8 +357,14 @@ class _DeviceContext:
             for item in get_list(status, "conditions")
             if isinstance(item, dict) and get_str(item, "status") == "True"
         }
-        if not {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} <= true_types or self._is_handoff_waiting:
+        missing = {*names.REQUIRED_CONDITIONS, names.MAINTENANCE_READY} - true_types
+        reason = get_str(get_condition(status, names.TOPOLOGY_READY) or {}, "reason")
+        # Only a write to the Node ends this wait, and that enqueues the device. Without a node worker it lasts for good.
+        awaits_node_worker = reason == DeviceReason.MANAGED_WRITER_HANDOFF_PENDING and missing == {names.TOPOLOGY_READY}
+        if self._is_handoff_waiting or (missing and not awaits_node_worker):
             return self._deps.options.resync_s
+        if awaits_node_worker:
+            return self._freshness_s / 3
         health = get_object(status, "healthObservation")
         left_s = seconds_until_due(health, now=self._now, freshness_s=self._freshness_s)
         return left_s or None  # due, but nothing new: the next heartbeat enqueues it

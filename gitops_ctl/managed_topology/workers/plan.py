@@ -300,13 +300,13 @@ def pod_template(
 
 def _build_option_args(tenant: WorkerNamespace, plane: Plane, options: ManagedTopologyOptions) -> Iterable[str]:
     """Pass only non-default options, because every added argument restarts the Pod."""
-    is_strict = tenant.freshness_s < DEFAULT_OBSERVATION_AGE_S
     if plane is Plane.NODE:
+        is_strict = tenant.freshness_s < DEFAULT_OBSERVATION_AGE_S
         # A heartbeat must be fresh when the snapshot is renewed, after a third of the limit, and stay so until the next
         # renewal.
         return [f"--heartbeat-interval={tenant.freshness_s / 5:g}"] if is_strict else []
     args = [f"--image-source-allow={network}" for network in options.image_source_allow]
-    args += [f"--evidence-freshness={tenant.freshness_s}"] if is_strict else []
+    args += [f"--evidence-freshness={tenant.freshness_s}"] if tenant.freshness_s != DEFAULT_OBSERVATION_AGE_S else []
     args += [] if options.unsaved_blocks else ["--unsaved-configuration=warn"]
     args += [f"--worker-poll={options.worker_poll_s:g}"] if options.worker_poll_s != _DEFAULTS.worker_poll_s else []
     args += [f"--preflight-interval={options.preflight_s:g}"] if options.preflight_s != _DEFAULTS.preflight_s else []

@@ -5,11 +5,14 @@ import pytest
 from gitops_ctl.api.base import parse
 from gitops_ctl.api.cisco.iosxe_config_status import IOSXEConfigStatus
 from gitops_ctl.api.names import ANNOTATION_FIRST_UID, ANNOTATION_REQUESTED_AT, LABEL_OWNER, WORKER_KEY_SECRET
-from gitops_ctl.backup.model import get_path
+from gitops_ctl.backup.model import get_label, get_path
 from gitops_ctl.backup.move import require_movable
 from gitops_ctl.backup.plan import build_manifest, build_status, list_restored, plan_steps
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.fleet.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID
+from gitops_ctl.fleet.names import COMPONENT, COMPONENT_LEDGER, COMPONENT_POLICY, LEDGER_UID, POLICY_KEY
+from gitops_ctl.fleet.policy.evaluate import parse_policy
+from gitops_ctl.fleet.policy.local_default import build_local_policy
+from gitops_ctl.local.managed_topology import load_topology_objects
 from tests.support.cluster.backups import a_backup, a_uid, an_object
 from tests.support.iosxe.configs import DIGEST, MOMENT, a_full_config, an_outcome
 
@@ -57,6 +60,14 @@ def test_an_object_follows_those_whose_uids_it_names_and_gets_the_new_ones():
 def test_only_what_a_new_installation_starts_with_is_replaced(saved, live, action):
     (step,) = plan_steps(a_backup(saved), {get_path(saved): {**saved, "data": live}})
     assert step.action == action
+
+
+def test_the_default_policy_of_a_server_does_not_loosen_that_of_a_cluster():
+    (default,) = (item for item in load_topology_objects("lab") if get_label(item, COMPONENT) == COMPONENT_POLICY)
+    saved = build_local_policy(default)
+    assert [parse_policy(item["data"][POLICY_KEY]).health_freshness_s for item in (default, saved)] == [300, 3600]
+    (step,) = plan_steps(a_backup(saved), {get_path(saved): default})
+    assert step.action == "keep"
 
 
 def restore_config(**status):

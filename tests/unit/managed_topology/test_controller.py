@@ -73,6 +73,23 @@ def test_guarantee_08_an_idle_fleet_writes_its_due_evidence_and_nothing_else() -
     with_device_harness(scenario)
 
 
+def test_a_device_without_a_node_worker_is_not_polled_and_is_ready_at_its_first_heartbeat() -> None:
+    async def scenario(harness: DeviceHarness) -> None:
+        harness.workers.beats = False
+        await harness.policy(healthFreshnessSeconds=3600)
+        await harness.device()
+        controller = await harness.start()
+        await harness.clock.sleep(60.0)
+        assert await harness.condition(names.TOPOLOGY_READY) == "False/ManagedWriterHandoffPending"
+        before = dict(controller.reconcile_counts())
+        await harness.clock.sleep(120.0)
+        assert controller.reconcile_counts() == before
+        harness.workers.beats = True
+        await harness.until(harness.is_ready, what="the device is ready", timeout_s=15.0)
+
+    with_device_harness(scenario)
+
+
 def test_without_a_policy_or_without_devices_two_kinds_are_watched_and_nothing_is_asked() -> None:
     async def scenario(harness: DeviceHarness) -> None:
         await harness.start()

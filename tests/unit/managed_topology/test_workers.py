@@ -197,6 +197,9 @@ def test_a_strict_policy_and_a_lenient_option_reach_the_workers_and_the_defaults
     assert arguments(Plane.NODE, TENANT, OPTIONS) == arguments(Plane.NETWORK, TENANT, OPTIONS) == []
     assert arguments(Plane.NODE, strict, lenient) == ["--heartbeat-interval=12"]
     assert arguments(Plane.NETWORK, strict, OPTIONS) == ["--evidence-freshness=60"]
+    lax = replace(TENANT, freshness_s=3600)
+    assert arguments(Plane.NETWORK, lax, OPTIONS) == ["--evidence-freshness=3600"]
+    assert arguments(Plane.NODE, lax, OPTIONS) == []
     assert arguments(Plane.NETWORK, TENANT, lenient) == ["--unsaved-configuration=warn"]
     assert arguments(Plane.NETWORK, TENANT, brisk) == ["--worker-poll=2.5", "--preflight-interval=600"]
     assert arguments(Plane.NODE, TENANT, brisk) == []

@@ -59,10 +59,13 @@ class PreflightRequest:
 
 
 def get_sample_requirements(
-    device_uid: str, rollouts: Iterable[JsonObject], *, policy_s: int = DEFAULT_OBSERVATION_AGE_S
+    device_uid: str, rollouts: Iterable[JsonObject], *, policy_s: int = DEFAULT_OBSERVATION_AGE_S, is_ready: bool = True
 ) -> SampleRequirements:
-    """Return the strictest requirements of the policy and the rollouts that may target the device."""
-    freshness_s, interfaces = min(policy_s, DEFAULT_OBSERVATION_AGE_S), set[str]()
+    """Return the strictest requirements of the policy and the rollouts that may target the device.
+
+    A Ready device also meets a plan's default limit, because a new rollout checks the samples when it is planned.
+    """
+    freshness_s, interfaces = freshness_limit(policy_s) if is_ready else policy_s, set[str]()
     for rollout in rollouts:
         targets = get_objects(rollout, "status", "frozenPlan", "targets")
         is_named = not targets or any(get_str(target, "deviceUID") == device_uid for target in targets)

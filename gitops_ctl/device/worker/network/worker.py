@@ -131,7 +131,7 @@ class NetworkWorker:
     def _start_device(self, key: NamespacedName) -> None:
         queries = CacheQueries(
             get_sample_requirements=lambda uid: rollout_requests.get_sample_requirements(
-                uid, self._list_cached(ROLLOUT), policy_s=self._deps.freshness_s
+                uid, self._list_cached(ROLLOUT), policy_s=self._deps.freshness_s, is_ready=self._is_device_ready(key)
             ),
             list_requests=lambda uid: rollout_requests.list_preflight_requests(
                 uid, self._list_cached(ROLLOUT), self._list_cached(UPGRADE)
@@ -181,6 +181,9 @@ class NetworkWorker:
         return tuple(
             obj for kind, informer in self._informers.items() if kind is resource for obj in _list_objects(informer)
         )
+
+    def _is_device_ready(self, key: NamespacedName) -> bool:
+        return get_str(self._informers[DEVICE].cache.get(key) or {}, "status", "phase") == "Ready"
 
     def _get_uid(self, key: NamespacedName) -> str:
         return get_str(self._informers[DEVICE].cache.get(key) or {}, "metadata", "uid")

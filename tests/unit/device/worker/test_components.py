@@ -118,6 +118,9 @@ def test_evidence_serves_the_smallest_limit_of_the_rollouts_that_name_the_device
     policy: Any = campaign("r-3")
     policy["status"]["frozenPlan"]["policy"]["healthFreshnessSeconds"] = 60
     assert get_sample_requirements("d-1", [policy]).freshness_s == 60
+    assert get_sample_requirements("d-1", [ended], policy_s=3600).freshness_s == 300
+    assert get_sample_requirements("d-1", [ended], policy_s=3600, is_ready=False).freshness_s == 3600
+    assert get_sample_requirements("d-1", [campaign()], policy_s=3600, is_ready=False).freshness_s == 300
 
 
 @pytest.mark.parametrize(
