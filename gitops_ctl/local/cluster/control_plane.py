@@ -315,9 +315,9 @@ class ControlPlane:
             "event-ttl": self._options.event_ttl,
         }
         if self._binaries.has_old_etcd:
-            # Both features wait for progress notifications that this etcd does not send.
-            estimates = ",SizeBasedListCostEstimate=false" if self._binaries.estimates_list_cost else ""
-            flags["feature-gates"] = f"WatchList=false{estimates}"
+            # These features depend on progress notifications that this etcd does not send.
+            scans = ("SizeBasedListCostEstimate", "DetectCacheInconsistency") if self._binaries.scans_caches else ()
+            flags["feature-gates"] = ",".join(f"{gate}=false" for gate in ("WatchList", *scans))
         if self._options.durable:
             flags["encryption-provider-config"] = self.directory.encryption_config
         if self._options.api_versions:

@@ -33,7 +33,7 @@ class Binaries:
 
     Attributes:
         has_old_etcd: etcd is 3.4, which takes different flags.
-        estimates_list_cost: the API server is 1.34 or newer. An older one does not know that feature gate.
+        scans_caches: the API server is 1.34 or newer, and has the feature gates for periodic scans of its caches.
     """
 
     etcd: Path
@@ -42,7 +42,7 @@ class Binaries:
     kube_scheduler: Path
     kubectl: Path
     has_old_etcd: bool = False
-    estimates_list_cost: bool = True
+    scans_caches: bool = True
 
 
 def find_asset_binaries(environment: Mapping[str, str] = os.environ) -> Binaries | None:
@@ -67,7 +67,7 @@ async def find_binaries(*, progress: Progress, directory: SystemDirectory | None
     """
     if assets := find_asset_binaries():
         etcd, server = await asyncio.gather(_read_version(assets.etcd), _read_version(assets.kube_apiserver))
-        return replace(assets, has_old_etcd=etcd == (3, 4), estimates_list_cost=server >= (1, 34))
+        return replace(assets, has_old_etcd=etcd == (3, 4), scans_caches=server >= (1, 34))
     has_data = directory is not None and (directory.etcd / "member").exists()
     if has_data and directory is not None and not directory.old_etcd_marker.exists():
         return await build_binaries(progress=progress)

@@ -224,7 +224,7 @@ async def test_assets_are_asked_for_their_versions(tmp_path, monkeypatch, etcd, 
         (tmp_path / name).chmod(0o755)
     monkeypatch.setenv(binaries.ASSETS_VARIABLE, str(tmp_path))
     found = await binaries.find_binaries(progress=QUIET)
-    assert (found.has_old_etcd, found.estimates_list_cost) == expected
+    assert (found.has_old_etcd, found.scans_caches) == expected
 
 
 async def test_arm64_without_go_builds_the_renderers_with_the_pinned_toolchain(channel, tmp_path, monkeypatch):
