@@ -22,7 +22,14 @@ from gitops_ctl.kube.config import ClusterConfig
 from gitops_ctl.kube.discovery import RestMapper
 from gitops_ctl.kube.errors import KindNotServed
 from gitops_ctl.local.cluster.control_plane import build_client_context, issue_kubeconfig
-from gitops_ctl.local.processes import ProcessExit, ProcessGroup, ProcessSpec, ProcessStatus, cancel_task
+from gitops_ctl.local.processes import (
+    PYTHON_MALLOC_ENVIRONMENT,
+    ProcessExit,
+    ProcessGroup,
+    ProcessSpec,
+    ProcessStatus,
+    cancel_task,
+)
 from gitops_ctl.local.state import SystemDirectory
 
 PRODUCT_MANAGER: Final = "gitops-ctl-install"
@@ -100,7 +107,7 @@ def build_manager_spec(directory: SystemDirectory, kubeconfig: Path) -> ProcessS
         *("--allow-file-urls", "--metrics-address=127.0.0.1:0"),
     )
     argv = (sys.executable, "-P", "-m", "gitops_ctl", "manager", *options)
-    return ProcessSpec("manager", argv, directory.logs / "manager.log", grace_s=20.0)
+    return ProcessSpec("manager", argv, directory.logs / "manager.log", PYTHON_MALLOC_ENVIRONMENT, grace_s=20.0)
 
 
 class RestartingProcess:

@@ -30,6 +30,8 @@ LOG_LIMIT_BYTES = 10 * 1024**2
 
 GO_GC_ENVIRONMENT: Mapping[str, str] = {"GOGC": "400", "GOMEMLIMIT": "1500MiB"}
 """Trades memory for about a sixth less CPU in Go programs, whose heaps are small, up to a soft limit."""
+PYTHON_MALLOC_ENVIRONMENT: Mapping[str, str] = {"MALLOC_ARENA_MAX": "1"}
+"""glibc keeps freed memory for each thread. Python's threads take turns, so they can share it."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -46,7 +46,7 @@ from gitops_ctl.local.state import SystemDirectory
 _START_ATTEMPTS = 5
 _PROBE_INTERVAL_S = 0.1
 _PORT_TAKEN = "address already in use"
-_SMALL_HEAP_ENVIRONMENT: Mapping[str, str] = {"GOGC": "50"}
+_SMALL_HEAP_ENVIRONMENT: Mapping[str, str] = {"GOGC": "40"}
 
 
 @dataclass(frozen=True, slots=True)

@@ -38,7 +38,9 @@ class SimulatedKubelet:
 
     def __init__(self, client: KubeClient) -> None:
         self._client = client
-        self._nodes: Informer[JsonObject] = Informer(client, NODE, trim=lambda node: node)
+        self._nodes: Informer[JsonObject] = Informer(
+            client, NODE, trim=lambda node: node if is_simulated_node(node) else {}
+        )
         self._pods: Informer[JsonObject] = Informer(client, POD, trim=lambda pod: pod)
         self._changed = asyncio.Event()
         self._renewed_s: dict[str, float] = {}

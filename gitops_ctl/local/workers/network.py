@@ -12,6 +12,7 @@ from typing import Final
 from gitops_ctl.core.clock import Clock
 from gitops_ctl.kube.client import KubeClient
 from gitops_ctl.local.manager import RestartingProcess
+from gitops_ctl.local.processes import PYTHON_MALLOC_ENVIRONMENT
 from gitops_ctl.local.state import SystemDirectory
 from gitops_ctl.local.workers.device import (
     WorkerHost,
@@ -66,7 +67,7 @@ class NetworkWorkerRunner(WorkerRunner):
     async def _start_process(self, pod: WorkerPod, kubeconfig: Path) -> None:
         lab = self._directory.lab_switches
         options = ("--start-spread=0", *([f"--lab-switches={lab}"] if lab.exists() else []))
-        host = WorkerHost(self._namespace, self._home, {}, {_PLANE: options})
+        host = WorkerHost(self._namespace, self._home, PYTHON_MALLOC_ENVIRONMENT, {_PLANE: options})
         spec = host.build_process(_PLANE, pod, kubeconfig=kubeconfig)
         spec = replace(spec, log=self._directory.logs / spec.log.name)
         self._process = self._build_process(pod, spec)
