@@ -67,8 +67,9 @@ class SupervisorJob:
     def from_json(text: str) -> "SupervisorJob":
         data = json.loads(text)
         paths = data["binaries"]
-        has_old_etcd = paths and paths.pop("has_old_etcd")
-        binaries = paths and Binaries(**{name: Path(path) for name, path in paths.items()}, has_old_etcd=has_old_etcd)
+        binaries = paths and Binaries(
+            **paths | {name: Path(path) for name, path in paths.items() if isinstance(path, str)}
+        )
         kwok_data = data["kwok"]
         kwok = kwok_data and Kwok(Path(kwok_data["program"]), tuple(map(Path, kwok_data["stages"])))
         forge_data = data["forge"]
