@@ -169,7 +169,8 @@ async def test_a_verb_outside_of_allow_verbs_is_rejected(gitea: GiteaHandle, tea
         assert (result.verb, result.rule) == ("approve", "merges.allowVerbs")
 
 
-@pytest.mark.parametrize("how", ["squash", "rebase"])
+# Gitea 1.25 does not sign the commits of a rebase, so they are refused earlier, as unsigned.
+@pytest.mark.parametrize("how", ["squash", pytest.param("rebase", marks=pytest.mark.needs("newest"))])
 async def test_a_squash_or_a_rebase_by_the_forge_is_rejected_with_the_hint(forge: OnForge, how: str) -> None:
     forge.commit({B: config_map("b")}, by=AUTHOR, branch="topic")
     number = forge.open("topic", user=AUTHOR)
