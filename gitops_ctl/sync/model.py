@@ -200,12 +200,14 @@ class RenderGuard:
         plain_names: the kind and name of each document under `spec.path`; None if the Sync renders a chart.
         holds_all: one held object holds all (`onDocumentError: HoldUnit`).
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
+        undeletable: why an encrypted Secret that has left Git may not be pruned.
     """
 
     find_denial: Callable[[GroupKind, str, bool], str]
     plain_names: Collection[tuple[GroupKind, str]] | None = None
     holds_all: bool = False
     unauthorized: Mapping[tuple[GroupKind, str], str] = field(default_factory=dict)
+    undeletable: Mapping[ObjectId, str] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -355,6 +357,7 @@ class LiveView:
         prune_disabled, propagation: from annotations that our field manager owns, and so come from Git.
         binds: for a binding, its ServiceAccount subjects as `namespace/name`.
         role: for a binding, the role that it refers to.
+        former_tools: the field managers of Flux, Argo CD and Helm that own some of its fields.
     """
 
     uid: str
@@ -368,6 +371,7 @@ class LiveView:
     binds: tuple[str, ...] = ()
     role: ObjectId | None = None
     lifecycle: ObjectLifecycle = PLAIN_LIFECYCLE
+    former_tools: tuple[str, ...] = ()
 
 
 LiveObservation = LiveView | Unobserved | None

@@ -10,6 +10,7 @@ from gitops_ctl.api.predicates import get_reconcile_request
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.kube.discovery import Discovery
+from gitops_ctl.sync.apply.former_tools import list_sharing_tools
 from gitops_ctl.sync.apply.stages import REPAIRS, ApplyContext, apply_stages, collect_kinds
 from gitops_ctl.sync.context import ReconcileContext, ReconcileRequest, get_service_account_user, get_window_state
 from gitops_ctl.sync.dependencies import SyncDependencies
@@ -347,6 +348,7 @@ def _build_outcome(
         requested=get_reconcile_request(context.request.obj) if context.request.forced else "",
         awaits_deletion=context.request.sync.spec.wait,
         is_unchanged=not applying.applied and prune_result.report is None,
+        shared=list_sharing_tools(context.state, context.observe),
     )
     return prune_result.add_to(outcome)
 

@@ -92,6 +92,7 @@ class SyncOutcome:
         checked: health checking is enabled.
         watch_errors: the kinds that cannot be watched.
         window: why `spec.windows` forbids changes now, if it does. `outside_window` applies wait for that reason.
+        shared: for each object, the other tools whose fields stay when they leave Git.
         is_unchanged: no object was applied or deleted.
     """
 
@@ -128,6 +129,7 @@ class SyncOutcome:
     outside_window: int = 0
     is_unchanged: bool = False
     hooks: HookReport = field(default_factory=HookReport)
+    shared: Mapping[ObjectId, Sequence[str]] = field(default_factory=dict)
 
 
 def build_status(
@@ -283,7 +285,14 @@ def _build_ready(outcome: SyncOutcome, *, sync: str) -> Condition:
         f"; not watched: {format_list(list(outcome.watch_errors))} ({NOT_WATCHED})" if outcome.watch_errors else ""
     )
     none = "" if outcome.objects else "; there are no documents under spec.path"
-    return Condition("Ready", "True", SUCCEEDED, _join(f"applied {what}{at}{none}{removals}{kept}", unwatched))
+    notes = _format_shared(outcome.shared) + unwatched
+    return Condition("Ready", "True", SUCCEEDED, _join(f"applied {what}{at}{none}{removals}{kept}", notes))
+
+
+def _format_shared(shared: Mapping[ObjectId, Sequence[str]]) -> str:
+    tools = ", ".join(sorted({tool for names in shared.values() for tool in names}))
+    text = f"; a field that leaves Git stays if it is shared with {tools} (see spec.takeOverFrom): "
+    return text + format_list([str(item) for item in sorted(shared)]) if shared else ""
 
 
 def _suggest_remedy(outcome: SyncOutcome, code: ErrorCode, *, sync: str) -> str:

@@ -50,7 +50,7 @@ async def test_what_leaves_git_leaves_an_object_of_a_former_tool(site: SyncHarne
         await create_as(site, tool, obj)
     specs = {tool: (await read(site, tool))["spec"] for tool in TOOLS}
     site.push({f"{tool}.yaml": document(obj) for tool, obj in before.items()})
-    await site.sync()
+    await site.sync(takeOverFrom=list(TOOLS))
     await site.until_ready()
     assert {tool: (await read(site, tool))["spec"] for tool in TOOLS} == specs
     await create_as(site, "kustomize-controller", before["kustomize-controller"])  # it was still running
@@ -92,16 +92,25 @@ async def test_a_named_manager_loses_its_labels_but_no_pod_restarts_and_an_autos
         assert "autoscaler" in {entry["manager"] for entry in live["metadata"]["managedFields"]}
 
 
-async def test_a_document_that_only_patches_an_object_of_helm_takes_nothing(site: SyncHarness) -> None:
-    await create_as(site, "helm", build_deployment(site))
-    patch = build_deployment(site)
-    patch["spec"] = {"template": {"spec": {"containers": [{"name": "web", "env": [DEBUG]}]}}}
-    site.push({"web.yaml": document(patch)})
+async def test_a_sync_that_names_no_tool_takes_nothing_and_says_who_shares_its_fields(site: SyncHarness) -> None:
+    async def list_entries() -> list[Any]:
+        objects = [await read(site, tool) for tool in TOOLS]
+        return [entry for obj in objects for entry in obj["metadata"]["managedFields"] if entry["manager"] in TOOLS]
+
+    before = {tool: build_deployment(site, tool, env=[KEEP, DEBUG]) for tool in TOOLS}
+    for tool, obj in before.items():
+        await create_as(site, tool, obj)
+    entries = await list_entries()
+    site.push({f"{tool}.yaml": document(obj) for tool, obj in before.items()})
     await site.sync()
     await site.until_ready()
+    site.push({f"{tool}.yaml": document(build_deployment(site, tool, env=[KEEP])) for tool in TOOLS})
+    await site.until_ready()
 
-    helm = next(entry for entry in (await read(site))["metadata"]["managedFields"] if entry["manager"] == "helm")
-    assert "f:image" in json.dumps(helm["fieldsV1"])
+    assert await list_entries() == entries
+    assert [get_container(await read(site, tool))["env"] for tool in TOOLS] == [[KEEP, DEBUG]] * 3
+    ready = await site.condition()
+    assert all(word in ready["message"] for word in (*TOOLS, "takeOverFrom"))
 
 
 async def test_ignored_fields_are_set_once_and_survive_repairs_and_commits(site: SyncHarness) -> None:

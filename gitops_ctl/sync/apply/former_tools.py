@@ -1,14 +1,18 @@
 """Take over fields from the field managers of Flux, Argo CD and Helm (docs/adr/0028-taking-over-fields.md). No I/O.
 
-A field that two managers own survives its removal from Git. So the former tool gives up what Git declares, which
-changes no value. A manager in `spec.takeOverFrom` also gives up the rest of what it declared, which removes it, unless
-that would restart a Pod.
+A field that two managers own survives its removal from Git. So a manager in `spec.takeOverFrom` gives up what Git
+declares, which changes no value, and the rest of what it declared, which removes it, unless that would restart a Pod.
+Without that setting, a tool gives up only what Git declares on an object that authorizes something.
 """
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final
 
+from gitops_ctl.api.names import ANNOTATION_INTRODUCED_BY
+from gitops_ctl.core.ids import GroupVersionKind, ObjectId
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object, get_objects, get_str
+from gitops_ctl.documents.rules.ignored_fields import carries_authority
 from gitops_ctl.sync.apply.field_set import add_path, drop_fields, remove_path, restrict, subtract, union
 from gitops_ctl.sync.apply.managed_fields import (
     LAST_APPLIED,
@@ -16,18 +20,11 @@ from gitops_ctl.sync.apply.managed_fields import (
     list_other_entries,
     read_last_applied,
 )
-from gitops_ctl.sync.live.digest import get_applied_fields
-from gitops_ctl.sync.model import DesiredManifest
-
-FORMER_MANAGERS: Final = frozenset(
-    {"kustomize-controller", "helm-controller", "helm", "argocd-controller", "argocd-application-controller"}
-)
+from gitops_ctl.sync.live.digest import FORMER_MANAGERS, get_applied_fields
+from gitops_ctl.sync.model import DesiredManifest, DesiredState, LiveObservation, LiveView
 
 _POD_FIELDS: Final = ("template", "jobTemplate", "selector", "volumeClaimTemplates")
 """Fields of `spec` whose change replaces Pods or is rejected."""
-
-_REQUIRED: Final = ("f:image", "f:selector")
-"""A document that leaves one of these to the other tool only patches that tool's object."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,13 +51,34 @@ class Handover:
 
 
 def has_former_manager(obj: JsonObject, desired: DesiredManifest) -> bool:
-    """Return True if a former tool owns fields of a live object."""
+    """Return True if a tool that has to give up its fields owns some of a live object."""
     return any(_is_former(entry, desired) for entry in get_objects(obj, "metadata", "managedFields"))
 
 
 def _is_former(entry: JsonObject, desired: DesiredManifest) -> bool:
-    manager = get_str(entry, "manager")
-    return (manager in FORMER_MANAGERS or manager in desired.take_over_from) and not get_str(entry, "subresource")
+    return _must_give_up(get_str(entry, "manager"), desired) and not get_str(entry, "subresource")
+
+
+def _must_give_up(manager: str, desired: DesiredManifest) -> bool:
+    return manager in desired.take_over_from or (manager in FORMER_MANAGERS and _is_authorizing(desired))
+
+
+def _is_authorizing(desired: DesiredManifest) -> bool:
+    """A setting or an approval that signed Git withdraws must not stay in force because another tool also owns it."""
+    introducers = filter(None, desired.introduced.get(ANNOTATION_INTRODUCED_BY, "").split(","))
+    return carries_authority(desired.id) or any(not item.startswith("consent=") for item in introducers)
+
+
+def list_sharing_tools(
+    state: DesiredState, observe: Callable[[ObjectId, GroupVersionKind], LiveObservation]
+) -> dict[ObjectId, tuple[str, ...]]:
+    """Return, for each of the Sync's objects, the tools whose fields would stay if they left Git."""
+    return {
+        item: tools
+        for item, desired in state.objects.items()
+        if isinstance(view := observe(item, desired.gvk), LiveView) and view.former_tools and view.digest
+        if (tools := tuple(tool for tool in view.former_tools if not _must_give_up(tool, desired)))
+    }
 
 
 def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonObject = EMPTY) -> Handover | None:
@@ -75,7 +93,7 @@ def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonOb
         removed = restrict(fields, previous) if _is_former(entry, desired) else EMPTY
         unshared = subtract(fields, union(applied, removed))
         is_named = get_str(entry, "manager") in desired.take_over_from
-        if not _is_former(entry, desired) or (not is_named and (unshared == fields or _has_required(unshared))):
+        if not _is_former(entry, desired) or (not is_named and unshared == fields):
             others.append(entry)
             continue
         rest = subtract(_get_declared_fields(entry, obj), union(applied, removed))
@@ -88,10 +106,6 @@ def plan_handover(obj: JsonObject, desired: DesiredManifest, *, previous: JsonOb
         if rest:
             others.append({**entry, "fieldsV1": rest})
     return Handover(ours, tuple(others)) if others != before else None
-
-
-def _has_required(fields: JsonObject) -> bool:
-    return any(key in _REQUIRED or _has_required(get_object(fields, key)) for key in fields)
 
 
 def _get_declared_fields(entry: JsonObject, obj: JsonObject) -> JsonObject:

@@ -13,8 +13,8 @@ from gitops_ctl.core.json_value import JsonObject, JsonValue, get_list, get_obje
 from gitops_ctl.documents.pointer import parse_pointer
 from gitops_ctl.documents.rules.ignored_fields import is_protected
 from gitops_ctl.sync.apply.field_set import has_keys
-from gitops_ctl.sync.apply.former_tools import FORMER_MANAGERS
 from gitops_ctl.sync.apply.managed_fields import CLIENT_SIDE
+from gitops_ctl.sync.live.digest import FORMER_MANAGERS
 from gitops_ctl.sync.model import DesiredManifest
 
 _Path = tuple[str | int, ...]

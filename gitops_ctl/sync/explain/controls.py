@@ -8,8 +8,8 @@ from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.documents.rules.ignored_fields import select_rules
 from gitops_ctl.documents.rules.windows import evaluate_windows
 from gitops_ctl.sync.apply.field_path import list_field_paths
-from gitops_ctl.sync.apply.former_tools import FORMER_MANAGERS
 from gitops_ctl.sync.desired.waves import ANNOTATION_WAVE
+from gitops_ctl.sync.live.digest import FORMER_MANAGERS
 from gitops_ctl.sync.model import DesiredManifest, DesiredState
 
 

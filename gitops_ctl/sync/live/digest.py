@@ -27,6 +27,11 @@ from gitops_ctl.sync.health.kstatus import compute_health
 from gitops_ctl.sync.live.lifecycle import read_lifecycle
 from gitops_ctl.sync.model import LiveView, short_digest
 
+FORMER_MANAGERS: Final = frozenset(
+    {"kustomize-controller", "helm-controller", "helm", "argocd-controller", "argocd-application-controller"}
+)
+"""The field managers of Flux, Helm and Argo CD."""
+
 _ABSENT: Final = "\x00absent"
 _ENCODER: Final = msgspec.json.Encoder(order="deterministic")
 
@@ -137,7 +142,13 @@ def build_view(obj: JsonObject) -> LiveView:
         binds=binds,
         role=role,
         lifecycle=read_lifecycle(metadata, our_fields=fields),
+        former_tools=_list_former_tools(metadata),
     )
+
+
+def _list_former_tools(metadata: JsonObject) -> tuple[str, ...]:
+    entries = (entry for entry in get_list(metadata, "managedFields") if isinstance(entry, dict))
+    return tuple(sorted(FORMER_MANAGERS & {entry.get("manager") for entry in entries if not entry.get("subresource")}))
 
 
 def _get_own_annotation(annotations: JsonObject, fields: JsonObject, name: str) -> str:

@@ -12,9 +12,11 @@ from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.documents.rules.document_rules import check_rules
 from gitops_ctl.documents.rules.ignored_fields import select_rules
 from gitops_ctl.documents.rules.windows import evaluate_windows
+from gitops_ctl.sync.apply.former_tools import Handover, list_sharing_tools, plan_handover
 from gitops_ctl.sync.desired.build import SyncScope
 from gitops_ctl.sync.drift.ignored import keep_ignored_fields
 from gitops_ctl.sync.explain.controls import describe_apply, describe_controls
+from gitops_ctl.sync.live.digest import build_view
 from tests.support.sync.builders import OWNER, config_map, desired, documents, only, state_of
 from tests.support.sync.harness import document
 
@@ -82,6 +84,27 @@ def test_nothing_is_taken_from_our_own_managers_or_from_an_object_with_authority
         "Sync": (),
         "ConfigMap": ("kubectl-patch",),
     }
+
+
+@pytest.mark.parametrize(
+    ("kind", "named", "is_taken"), [("ConfigMap", (), False), ("ConfigMap", ("helm",), True), ("Sync", (), True)]
+)
+def test_shared_fields_are_taken_only_on_request_or_from_an_object_with_authority(
+    kind: str, named: tuple[str, ...], is_taken: bool
+) -> None:
+    version = "v1" if kind == "ConfigMap" else "gitops-ctl.dev/v1alpha1"
+    obj: Any = {"apiVersion": version, "kind": kind, "metadata": {"name": "a", "namespace": "lab"}, "spec": {"a": 1}}
+    state = state_of(document(obj), unit=SyncScope(OWNER, take_over_from=named))
+    (wanted,) = state.objects.values()
+    obj["metadata"]["managedFields"] = [
+        {"manager": manager, "operation": "Apply", "fieldsV1": {"f:spec": {"f:a": {}}}}
+        for manager in ("gitops-ctl", "helm")
+    ]
+
+    handover = plan_handover(obj, wanted)
+
+    assert handover == (Handover({"f:spec": {"f:a": {}}}, ()) if is_taken else None)
+    assert list_sharing_tools(state, lambda *_: build_view(obj)) == ({} if is_taken else {wanted.id: ("helm",)})
 
 
 def test_ignoring_all_annotations_takes_none_of_ours_from_the_cluster() -> None:
