@@ -12,7 +12,8 @@ from gitops_ctl.core.conditions import truncate
 from gitops_ctl.core.redact import redact_text
 from gitops_ctl.core.sandbox.child import ChildOutput
 from gitops_ctl.core.sandbox.limits import ProgramLimits
-from gitops_ctl.core.sandbox.program import OutputTooLargeError, run_program
+from gitops_ctl.core.sandbox.memory_budget import BudgetExceededError, MemoryBudget
+from gitops_ctl.core.sandbox.program import MemoryLimitError, OutputTooLargeError, run_program
 from gitops_ctl.render.errors import build_render_error
 from gitops_ctl.render.secret_values import redact_inputs
 from gitops_ctl.render.workspace import REPOSITORY
@@ -23,6 +24,8 @@ JSONNET: Final = "jsonnet"
 """A library, which runs in a child interpreter."""
 PROGRAM_DIRECTORY: Final = Path(sys.prefix) / "libexec" / "gitops-ctl"
 """Where the image has the programs."""
+BUDGET_BYTES: Final = 640 * 2**20
+"""The memory of all runs together. Small ones fit beside one at its limit, and the manager beside all of them in 1 GiB."""
 
 _MAX_MESSAGE: Final = 900
 _OUT_OF_MEMORY: Final = re.compile(
@@ -46,6 +49,7 @@ class Programs:
 
     locate: ProgramLocator = find_installed
     limits: ProgramLimits = field(default_factory=ProgramLimits)
+    budget: MemoryBudget = field(default_factory=lambda: MemoryBudget(BUDGET_BYTES))
 
     def run(self, name: str, arguments: Sequence[str], *, root: Path) -> bytes:
         """Return the program's output.
@@ -53,32 +57,45 @@ class Programs:
         Raises:
             Refused: RENDER_FAILED, with the program's message.
         """
-        limits = self.limits
-        environment = {
-            "HOME": str(root / "home"),
-            "PATH": str(root / "home"),
-            "TMPDIR": str(root / "home"),
-            "GOMEMLIMIT": str(limits.memory_bytes // 2),
-            "GOMAXPROCS": "2",
-            "HELM_NO_PLUGINS": "1",
-        }
-        program = Path(sys.executable) if name == JSONNET else self.locate(name)
         try:
-            output = run_program(program, arguments, directory=root, environment=environment, limits=limits)
+            try:
+                output = self._run_once(name, arguments, root, has_priority=False)
+            except BudgetExceededError:  # the result must not depend on what else was running
+                output = self._run_once(name, arguments, root, has_priority=True)
         except TimeoutError:
-            raise build_render_error(f"{name} did not finish within {limits.timeout_s:g} s") from None
+            raise build_render_error(f"{name} did not finish within {self.limits.timeout_s:g} s") from None
         except OutputTooLargeError:
-            raise build_render_error(f"{name} wrote more than {limits.output_bytes / 2**20:g} MiB") from None
+            raise build_render_error(f"{name} wrote more than {self.limits.output_bytes / 2**20:g} MiB") from None
+        except MemoryLimitError:
+            raise build_render_error(f"{name}: {self._describe_memory_limit()}") from None
         if output.returncode:
             raise build_render_error(f"{name}: {self._describe_failure(output, root)}")
         return output.stdout
 
+    def _run_once(self, name: str, arguments: Sequence[str], root: Path, *, has_priority: bool) -> ChildOutput:
+        environment = {
+            "HOME": str(root / "home"),
+            "PATH": str(root / "home"),
+            "TMPDIR": str(root / "home"),
+            "GOMEMLIMIT": str(self.limits.memory_bytes // 2),
+            "GOMAXPROCS": "2",
+            "HELM_NO_PLUGINS": "1",
+        }
+        program = Path(sys.executable) if name == JSONNET else self.locate(name)
+        with self.budget.enter(has_priority=has_priority) as report:
+            return run_program(
+                program, arguments, directory=root, environment=environment, limits=self.limits, report_memory=report
+            )
+
+    def _describe_memory_limit(self) -> str:
+        return f"out of memory at the limit of {self.limits.memory_bytes // 2**20} MiB"
+
     def _describe_failure(self, output: ChildOutput, root: Path) -> str:
         text = output.stderr.decode(errors="replace")
         if _OUT_OF_MEMORY.search(text):
-            return f"out of memory at the limit of {self.limits.memory_bytes // 2**20} MiB"
+            return self._describe_memory_limit()
         if output.returncode == -signal.SIGKILL:
-            return "killed, probably because the renders together reached the memory limit of the container"
+            return "killed, probably at the memory limit of the container"
         text = text.partition("\ngoroutine ")[0].partition("\nUse --debug flag")[0]
         text = f"\n{text}".partition("\nError: ")[2] or text
         text = text.replace(f"{root}/{REPOSITORY}/", "").replace(f"{root}/", "")

@@ -1,5 +1,6 @@
 """Render the Syncs of a checkout as the manager would, with the user's cache and logins."""
 
+import math
 import netrc
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -10,6 +11,7 @@ from gitops_ctl.api.fields import SecretRef
 from gitops_ctl.api.gitops.render import PinnedChart, PinnedRemote, RemoteDirectory
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.cli.history import open_checkout
+from gitops_ctl.core.sandbox.memory_budget import MemoryBudget
 from gitops_ctl.device.images.url_policy import AddressRules
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.git.git_cli import list_git_ignored
@@ -47,7 +49,7 @@ class CheckoutRenderer:
     def __init__(self, root: Path, remotes: RemoteStore | None = None) -> None:
         self._root = root
         self._remotes = remotes or open_user_remotes()
-        self._renderer = Renderer(Programs(locate_renderer))
+        self._renderer = Renderer(Programs(locate_renderer, budget=MemoryBudget(math.inf)))
         self._work_tree: WorkTree | None = None
 
     def render(self, sync: Sync, *, commit: str = "") -> DocumentSet:

@@ -11,7 +11,7 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
@@ -22,6 +22,7 @@ from gitops_ctl.core.sandbox.confinement import confine_thread
 from gitops_ctl.core.sandbox.limits import ProgramLimits
 
 _CHUNK_BYTES: Final = 2**16
+_SAMPLE_INTERVAL_S: Final = 0.01
 _RESERVED_BYTES: Final = 7 * 2**28
 """Address space beyond the memory limit. Go's runtime and the program's code take 1.3 GiB of it at the start."""
 
@@ -30,16 +31,27 @@ class OutputTooLargeError(Exception):
     """The program wrote more than its limit, and was killed."""
 
 
+class MemoryLimitError(Exception):
+    """The program used more memory than its limit, and was killed."""
+
+
 def run_program(
-    program: Path, arguments: Sequence[str], *, directory: Path, environment: Mapping[str, str], limits: ProgramLimits
+    program: Path,
+    arguments: Sequence[str],
+    *,
+    directory: Path,
+    environment: Mapping[str, str],
+    limits: ProgramLimits,
+    report_memory: Callable[[int], None] = lambda _used_bytes: None,
 ) -> ChildOutput:
     """Run a program in `directory`, the only place that it can read, and wait for it.
 
     Limits can be set only once the process exists. Its empty stdin is closed after that, so a program that reads stdin
-    first does no work without them.
+    first does no work without them. `report_memory` gets the size of its memory and output while it runs, and can end
+    it by raising an exception.
 
     Raises:
-        TimeoutError, OutputTooLargeError: the program exceeded a limit, and was killed.
+        TimeoutError, OutputTooLargeError, MemoryLimitError: the program exceeded a limit, and was killed.
         OSError: it cannot be started.
     """
 
@@ -57,7 +69,7 @@ def run_program(
     with process:
         try:
             _apply_limits(process.pid, limits)
-            return _read_output(process, limits)
+            return _read_output(process, limits, report_memory)
         finally:
             if process.returncode is None:
                 os.killpg(process.pid, signal.SIGKILL)
@@ -83,7 +95,16 @@ def _apply_limits(pid: int, limits: ProgramLimits) -> None:
             resource.prlimit(pid, kind, (value if hard == resource.RLIM_INFINITY else min(value, hard),) * 2)
 
 
-def _read_output(process: subprocess.Popen[bytes], limits: ProgramLimits) -> ChildOutput:
+def _measure_memory(pid: int) -> int:
+    """Return the resident bytes that no file backs, which the kernel cannot reclaim; zero without `/proc`."""
+    try:
+        _, resident, shared, *_ = map(int, Path(f"/proc/{pid}/statm").read_bytes().split())
+    except OSError:
+        return 0
+    return (resident - shared) * resource.getpagesize()
+
+
+def _read_output(process: subprocess.Popen[bytes], limits: ProgramLimits, report_memory: Callable[[int], None]) -> ChildOutput:
     assert process.stdin is not None
     assert process.stdout is not None
     assert process.stderr is not None
@@ -96,7 +117,7 @@ def _read_output(process: subprocess.Popen[bytes], limits: ProgramLimits) -> Chi
         while selector.get_map():
             if (remaining_s := deadline - time.monotonic()) <= 0:
                 raise TimeoutError
-            for key, _ in selector.select(remaining_s):
+            for key, _ in selector.select(min(remaining_s, _SAMPLE_INTERVAL_S)):
                 chunk = os.read(key.fd, _CHUNK_BYTES)
                 key.data.extend(chunk)
                 if not chunk:
@@ -105,4 +126,7 @@ def _read_output(process: subprocess.Popen[bytes], limits: ProgramLimits) -> Chi
             del stderr[MAX_STDERR_BYTES // 2 : -MAX_STDERR_BYTES // 2]
             if len(stdout) > limits.output_bytes:
                 raise OutputTooLargeError
+            if (used_bytes := _measure_memory(process.pid)) > limits.memory_bytes:
+                raise MemoryLimitError
+            report_memory(used_bytes + len(stdout))
     return ChildOutput(process.wait(), bytes(stdout), bytes(stderr))
