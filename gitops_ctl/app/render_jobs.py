@@ -20,14 +20,13 @@ from gitops_ctl.core.clock import Clock
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.device.images.url_policy import AddressRules
-from gitops_ctl.render.accepted import AcceptedRenderer
+from gitops_ctl.render.accepted import AcceptedRenderer, AuditedRender
 from gitops_ctl.render.programs import Programs, find_installed
 from gitops_ctl.render.remotes import RemoteStore
 from gitops_ctl.render.renderer import Renderer
 from gitops_ctl.render.repositories import Login
 from gitops_ctl.sync.desired.loader import DocumentValidator
-from gitops_ctl.sync.desired.rendered import RenderedSet, RenderPending
-from gitops_ctl.sync.model import RenderGuard
+from gitops_ctl.sync.desired.rendered import RenderedSet, RenderPending, build_guard
 from gitops_ctl.sync.pipeline import get_service_account_user
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.provenance import AcceptedRevision
@@ -134,13 +133,18 @@ class RenderJobs:
         rules = AddressRules.from_cidrs(self._options.allowed_networks)
         remotes = RemoteStore(self._deps.directory / sync.metadata.namespace, rules, partial(self._read_login, sync))
         with own.running:
-            if revision.tree:
+            if sync.spec.render is None:
+                result = self._load_with_secrets(sync, revision)
+            elif revision.tree:
                 result = self._accepted.render(sync, revision, parent=parent, remotes=remotes)
             else:
                 result = self._accepted.render_earlier(sync, revision, remotes=remotes)
-            holds_all = sync.spec.on_document_error == "HoldUnit"
-            guard = RenderGuard(result.find_denial, result.plain_names, holds_all, result.unauthorized)
-            return RenderedSet(self._validator.validate(result.documents), guard)
+            return RenderedSet(self._validator.validate(result.documents), build_guard(sync, result))
+
+    def _load_with_secrets(self, sync: Sync, revision: AcceptedRevision) -> AuditedRender:
+        """An earlier commit has no tree here. It is read only to learn what was applied from it."""
+        documents = self._deps.reader(revision, sync.spec.path, decrypts=True)
+        return self._accepted.audit_secrets(sync, revision, documents) if revision.tree else AuditedRender(documents)
 
     def _read_login(self, sync: Sync, secret: SecretRef | None, _host: str) -> Login:
         if secret is None:

@@ -1,4 +1,4 @@
-"""Connects the manager to the renderer, which is imported only when a Sync has `spec.render`."""
+"""Connects the manager to the renderer, which is imported only when a Sync renders or decrypts."""
 
 import asyncio
 from collections.abc import Mapping

@@ -29,7 +29,7 @@ class RevisionReader:
         self._lock = Lock()
         self._trees = TreeCache(_SHARED_TREE_ENTRIES)
 
-    def __call__(self, revision: AcceptedRevision, path: str) -> DocumentSet:
+    def __call__(self, revision: AcceptedRevision, path: str, *, decrypts: bool = False) -> DocumentSet:
         """Return the documents under `path`. One that would change the revision's own GitSource is an error.
 
         Raises:
@@ -39,7 +39,7 @@ class RevisionReader:
         with self._lock, self.open_store(revision) as store:
             store.trees = self._trees
             tree = revision.tree or store.links(revision.commit).tree
-            result = load_set(store, tree=tree, path=path, cache=self._cache)
+            result = load_set(store, tree=tree, path=path, cache=self._cache, decrypts=decrypts)
         result = revision.provenance.authority.screen(result)
         own = check_own_source(result, own=revision.source)
         return replace(result, problems=sort_diagnostics([*result.problems, *own])) if own else result

@@ -28,7 +28,7 @@ def list_held_documents(
     Raises:
         NotFound, Refused: the history or the tree cannot be read.
     """
-    base, cache = _find_fork(store, request), DocumentCache()
+    base, cache = find_fork(store, request), DocumentCache()
     tree = store.links(request.tip).tree
     blobs = BlobDocuments(store, cache=cache, policy_path=request.policy_path)
     changes = diff_trees(store, store.links(base).tree, tree)
@@ -54,7 +54,7 @@ def list_held_documents(
     )
 
 
-def _find_fork(store: ObjectStore, request: RangeRequest) -> str:
+def find_fork(store: ObjectStore, request: RangeRequest) -> str:
     """Return the newest first-parent commit of the tip that is already accepted."""
     commit, root = request.tip, request.root.commit
     while request.accepted and commit != root and not is_ancestor(store, commit, request.accepted):

@@ -36,7 +36,7 @@ class ErrorCode(enum.Enum):
     EXPANSION_LIMIT = ErrorSpec(1008, "expansion-limit", "DocumentInvalid", "write the document without nested aliases or Lists")
     NOT_AN_OBJECT = ErrorSpec(1009, "not-an-object", "DocumentInvalid", "add apiVersion, kind and metadata.name, or list the file in .gitops-ctlignore")
     NOT_RESOLVED = ErrorSpec(1010, "not-resolved", "DocumentInvalid", "give it a Sync with spec.render, or render it before the commit and list the input in .gitops-ctlignore")
-    ENCRYPTED = ErrorSpec(1011, "encrypted", "DocumentInvalid", "set spec.render and spec.decryption of the Sync; only the data of a Secret can be encrypted")
+    ENCRYPTED = ErrorSpec(1011, "encrypted", "DocumentInvalid", "set spec.decryption of the Sync; only the data of a Secret can be encrypted")
     GENERATE_NAME = ErrorSpec(1012, "generate-name", "DocumentInvalid", "give the object a fixed metadata.name")
     DUPLICATE_IDENTITY = ErrorSpec(1013, "duplicate-identity", "DocumentInvalid", "keep one of the two declarations")
     STATUS_IGNORED = ErrorSpec(1014, "status-ignored", "DocumentInvalid", "remove the status block: it is never applied")

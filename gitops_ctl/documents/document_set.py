@@ -5,7 +5,7 @@ Objects are independent: an error holds the object of its own document and stops
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 from itertools import chain
 from pathlib import Path
 
@@ -18,6 +18,7 @@ from gitops_ctl.documents.files.selection import FileSelection, TreeFile, select
 from gitops_ctl.documents.files.worktree import list_control_files, read_entry, scan_worktree
 from gitops_ctl.documents.loader import Document, DocumentKey, Loaded, LoadLimits, load
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS
+from gitops_ctl.documents.sops.marking import add_encrypted_secrets
 
 _GIT_ONLY_NAMES = frozenset(kind.kind for kind in GIT_ONLY_KINDS)
 
@@ -101,7 +102,9 @@ def get_first_errors(problems: Iterable[Diagnostic]) -> Mapping[ObjectId, Diagno
     return errors
 
 
-def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = None) -> DocumentSet:
+def load_directory(
+    root: Path, *, path: str = "", limits: LoadLimits | None = None, decrypts: bool = False
+) -> DocumentSet:
     """Load the documents under the local directory `root/path`. The root's `.gitops-ctl` goes into `git_only`.
 
     Raises:
@@ -117,7 +120,7 @@ def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = No
         return load(read(entry), file=entry.path, limits=load_limits)
 
     return assemble_set(
-        FileReader(read, load_one),
+        FileReader(read, load_one, decrypts),
         entries,
         path=path,
         control=[TreeFile(entry.path, entry.mode) for entry in list_control_files(root)],
@@ -126,10 +129,11 @@ def load_directory(root: Path, *, path: str = "", limits: LoadLimits | None = No
 
 @dataclass(frozen=True, slots=True)
 class FileReader:
-    """Callbacks that read and parse a file entry."""
+    """Callbacks that read and parse a file entry. With `decrypts`, encrypted Secrets are documents and not errors."""
 
     read: Callable[[TreeFile], bytes]
     load: Callable[[TreeFile], Loaded]
+    decrypts: bool = False
 
 
 def assemble_set(
@@ -151,7 +155,7 @@ def assemble_set(
         if per_sync
         else (select_files(entries, path=path, read=reader.read), SyncPathIndex())
     )
-    loaded = [reader.load(entry) for entry in (*selection.files, *control)]
+    loaded = [_load_file(reader, entry, sync_paths) for entry in (*selection.files, *control)]
     hidden = {entry.path: reader.load(entry) for entry in selection.hidden}
     unrendered = tuple(document for entry in selection.unrendered for document in reader.load(entry).documents)
     all_documents = [document for item in loaded for document in item.documents]
@@ -179,6 +183,12 @@ def assemble_set(
         data_files=data_files,
         unrendered=unrendered,
     )
+
+
+def _load_file(reader: FileReader, entry: TreeFile, sync_paths: SyncPathIndex) -> Loaded:
+    loaded = reader.load(entry)
+    decrypts = reader.decrypts or sync_paths.is_decrypted(entry.path)
+    return add_encrypted_secrets(loaded, partial(reader.read, entry)) if decrypts else loaded
 
 
 def _split_data(

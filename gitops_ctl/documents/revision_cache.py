@@ -98,7 +98,7 @@ class DocumentCache:
             self._sets.clear()  # they would keep the evicted documents alive
 
 
-def load_set(
+def load_set(  # noqa: PLR0913 - the options are independent
     store: ObjectStore,
     *,
     tree: str,
@@ -106,8 +106,11 @@ def load_set(
     cache: DocumentCache,
     limits: LoadLimits | None = None,
     tree_limits: TreeLimits = DEFAULT_LIMITS,
+    decrypts: bool = False,
 ) -> DocumentSet:
     """Load the documents under `path` in a Git tree. A leading `./` and outer slashes are ignored.
+
+    With `decrypts`, encrypted Secrets are documents. No commit has been verified for them.
 
     Raises:
         NotFound: the tree, an object in it, or the path does not exist.
@@ -115,7 +118,7 @@ def load_set(
     """
     load_limits = limits or LoadLimits()
     directory = normalize_directory(path)
-    key, evicted = (tree, directory, load_limits), cache.evicted
+    key, evicted = (tree, directory, load_limits, decrypts), cache.evicted
     cached = cache.get_set(key, limits=tree_limits)
     if cached is not None:
         return cached
@@ -132,7 +135,7 @@ def load_set(
     def load_one(entry: TreeFile) -> Loaded:
         return cache.load(file=entry.path, blob=entry.id, read=lambda: read(entry), limits=load_limits)
 
-    documents = assemble_set(FileReader(read, load_one), entries, path=directory, tree=tree)
+    documents = assemble_set(FileReader(read, load_one, decrypts), entries, path=directory, tree=tree)
     cache.put_set(key, documents, limits=tree_limits, evicted=evicted)
     return documents
 

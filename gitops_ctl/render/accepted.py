@@ -11,7 +11,7 @@ from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.canonical import digest
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import GroupKind, NamespacedName
+from gitops_ctl.core.ids import GroupKind, NamespacedName, ObjectId
 from gitops_ctl.core.json_value import get_object
 from gitops_ctl.documents.check.sync_paths import SYNC
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
@@ -24,7 +24,8 @@ from gitops_ctl.git.tree import FileEntry, walk_tree
 from gitops_ctl.git.tree_entries import TreeEntry
 from gitops_ctl.render.declared import SYNC_MARKER, DeclaredSync, has_content, list_declared_syncs, require_no_nulls
 from gitops_ctl.render.remotes import RemoteStore
-from gitops_ctl.render.renderer import Renderer, RenderInputs
+from gitops_ctl.render.renderer import Rendered, Renderer, RenderInputs
+from gitops_ctl.render.secret_audit import SecretAudit
 from gitops_ctl.render.trees import GitTree
 from gitops_ctl.trust.attribution.declared import parse_owner
 from gitops_ctl.trust.attribution.input_audit import InputAudit, InputHistory
@@ -45,6 +46,7 @@ class AuditedRender:
         declarations: an audit for each document that has the Sync's settings. One that passes is enough.
         plain_names: the kind and name of each document under `spec.path`, listed or not. None for a chart or a remote.
         unauthorized: by kind and name, why an object that decides about a write to a device may not change.
+        undeletable: without a render, why an encrypted Secret may not be pruned.
     """
 
     documents: DocumentSet
@@ -52,6 +54,7 @@ class AuditedRender:
     declarations: Sequence[InputAudit] = ()
     plain_names: Collection[tuple[GroupKind, str]] | None = None
     unauthorized: Mapping[tuple[GroupKind, str], str] = field(default_factory=dict)
+    undeletable: Mapping[ObjectId, str] = field(default_factory=dict)
 
     def find_denial(self, kind: GroupKind, verb: str, is_plain: bool) -> str:
         """Return why an object may not get this verb, or an empty string."""
@@ -59,22 +62,38 @@ class AuditedRender:
         own = self.inputs.find_denial(kind, verb, is_plain) if self.inputs is not None else ""
         return own or (denials[0] if denials and all(denials) else "")
 
+    def find_first_denied_step(self, kind: GroupKind, verb: str, is_plain: bool) -> int | None:
+        """Return the step of the history since which `find_denial` has had a reason, or None."""
+        steps = [audit.find_first_denied_step(kind, verb, is_plain) for audit in self.declarations]
+        own = self.inputs.find_first_denied_step(kind, verb, is_plain) if self.inputs is not None else None
+        last = None if None in steps else max((step or 0 for step in steps), default=None)
+        return min((step for step in (own, last) if step is not None), default=None)
+
 
 @dataclass
 class _SourceState:
     """What is kept for one GitSource. `marked` says for each blob whether it may contain a Sync."""
 
+    history: InputHistoryCache
     lock: Lock = field(default_factory=Lock)
-    history: InputHistoryCache = field(default_factory=InputHistoryCache)
     tree: str = ""
     syncs: Sequence[DeclaredSync] = ()
     marked: dict[str, bool] = field(default_factory=dict)
+    secrets: dict[str, frozenset[ObjectId]] = field(default_factory=dict)
 
 
 class AcceptedRenderer:
     """Renders from accepted revisions. Thread-safe."""
 
-    def __init__(self, renderer: Renderer, *, documents: DocumentCache, open_store: StoreOpener) -> None:
+    def __init__(
+        self,
+        renderer: Renderer,
+        *,
+        documents: DocumentCache,
+        open_store: StoreOpener,
+        create_history: Callable[[], InputHistoryCache] = InputHistoryCache,
+    ) -> None:
+        self._create_history = create_history
         self._renderer, self._documents, self._open_store = renderer, documents, open_store
         self._sources: dict[NamespacedName, _SourceState] = {}
 
@@ -92,6 +111,33 @@ class AcceptedRenderer:
             sync = sync.model_copy(update={"spec": spec})
         with self._open_store(revision) as store:
             rendered = self._renderer.render(sync, GitTree(store, revision.tree), remotes=remotes)
+        return self._audit(sync, revision, rendered, declared_in, declarations)
+
+    def audit_output(self, sync: Sync, revision: AcceptedRevision, rendered: Rendered) -> AuditedRender:
+        """Audit a render of a checkout, whose settings and files need not be committed yet."""
+        settings = sync.spec.render
+        assert settings is not None
+        declared = [item for item in self.list_syncs(revision) if item.describes(sync) and has_content(settings)]
+        matching = [item for item in declared if item.has_settings(settings)]
+        return self._audit(sync, revision, rendered, revision, (matching or declared)[:_MAX_DECLARATIONS])
+
+    def audit_secrets(self, sync: Sync, revision: AcceptedRevision, documents: DocumentSet) -> AuditedRender:
+        """Audit the encrypted Secrets among the documents of a Sync that does not render."""
+        state = self._get_state(revision)
+        with self._open_store(revision) as store, state.lock:
+            audit = SecretAudit(sync, store, self._open_history(store, revision), names=state.secrets)
+            screened = audit.screen(documents, revision.provenance.authority)
+            return AuditedRender(screened, undeletable=dict(audit.list_undeletable()))
+
+    def _audit(
+        self,
+        sync: Sync,
+        revision: AcceptedRevision,
+        rendered: Rendered,
+        declared_in: AcceptedRevision,
+        declarations: Sequence[DeclaredSync],
+    ) -> AuditedRender:
+        with self._open_store(revision) as store:
             files = self._list_own_files(store, revision.tree, sync)
             homes = _list_homes(sync.spec.path, files, rendered.inputs) or [item.document.file for item in declarations]
             with self._get_state(revision).lock:
@@ -122,7 +168,7 @@ class AcceptedRenderer:
         if not has_content(settings):
             return revision, []
         for source in filter(None, (parent, revision)):
-            candidates = [item for item in self._list_syncs(source) if item.describes(sync)]
+            candidates = [item for item in self.list_syncs(source) if item.describes(sync)]
             matching = [item for item in candidates if item.has_settings(settings)]
             if not matching and source is revision and _is_self_applied(sync):
                 # It can only update itself by rendering, so it goes by its document.
@@ -140,7 +186,8 @@ class AcceptedRenderer:
             hint="commit the Sync as a plain document, or wait until the Sync that applies it has updated it",
         )
 
-    def _list_syncs(self, revision: AcceptedRevision) -> Sequence[DeclaredSync]:
+    def list_syncs(self, revision: AcceptedRevision) -> Sequence[DeclaredSync]:
+        """Return the Syncs that plain documents declare anywhere in a revision."""
         state = self._get_state(revision)
         with state.lock:
             if state.tree != revision.tree:
@@ -183,7 +230,9 @@ class AcceptedRenderer:
         return self._documents.load(file=path, blob=blob, read=lambda: store.blob(blob), limits=LoadLimits()).documents
 
     def _get_state(self, revision: AcceptedRevision) -> _SourceState:
-        return self._sources.get(revision.source) or self._sources.setdefault(revision.source, _SourceState())
+        return self._sources.get(revision.source) or self._sources.setdefault(
+            revision.source, _SourceState(self._create_history())
+        )
 
     def _open_history(self, store: ObjectStore, revision: AcceptedRevision) -> InputHistoryReader:
         request = revision.provenance.request

@@ -678,7 +678,7 @@ spec:
                 - message: 'jsonnet needs kustomize; set kustomize: {}'
                   rule: '!has(self.jsonnet) || has(self.kustomize)'
               decryption:
-                description: Decrypt rendered Secrets that are encrypted with SOPS. If omitted, they are held.
+                description: Decrypt Secrets that are encrypted with SOPS. If omitted, they are held.
                 properties:
                   secretRef:
                     description: Secret whose values hold age identities. It is read from the manager's cluster, as the Sync's
@@ -1001,9 +1001,6 @@ spec:
             - sourceRef
             - serviceAccountName
             type: object
-            x-kubernetes-validations:
-            - message: 'decryption needs render; for a directory of plain files, set render: {kustomize: {}}'
-              rule: '!has(self.decryption) || has(self.render)'
           status:
             description: Result of the last reconcile.
             properties:

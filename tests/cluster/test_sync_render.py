@@ -173,8 +173,14 @@ async def test_slow_renders_delay_no_other_sync_and_a_move_into_one_is_not_prune
 
 
 async def test_a_guarded_kind_is_neither_changed_nor_pruned_through_a_kustomization(
-    harness: RunningControllers,
+    harness: RunningControllers, control_plane: ControlPlaneHandle
 ) -> None:
+    async def predict() -> list[tuple[str, str]]:
+        arguments = ("diff", "app", "-n", harness.namespace, "-o", "json")
+        done = await run_cli(*arguments, kubeconfig=control_plane.kubeconfig, cwd=harness.repo.path)
+        held = (item for item in done.json["items"] if item["action"] == "held")
+        return [(item["object"].rpartition("/")[2], item["reason"]) for item in held]
+
     rules = (
         "rules:\n  - {kinds: [ServiceAccount], verbs: [edit, delete], roles: [policy-admin-role]}\n"
         '  - {paths: ["app/**"], verbs: [edit, delete], roles: [policy-admin-role, platform-author-role]}\n'
@@ -193,10 +199,10 @@ async def test_a_guarded_kind_is_neither_changed_nor_pruned_through_a_kustomizat
     await harness.until_applied(harness.push({"app/map.yaml": config_map("map", "2")}, by=PLATFORM), "app")
 
     commit = harness.push({"app/kustomization.yaml": kustomization("map.yaml")}, by=PLATFORM)
-    assert await until_held(harness, commit) == [("guarded", "RenderNotAuthorized")]
+    assert await until_held(harness, commit) == await predict() == [("guarded", "RenderNotAuthorized")]
     patches = [patch("ServiceAccount", "/automountServiceAccountToken", True)]
     commit = harness.push({"app/kustomization.yaml": kustomization(*listed, patches=patches)}, by=PLATFORM)
-    assert await until_held(harness, commit) == [("guarded", "RenderNotAuthorized")]
+    assert await until_held(harness, commit) == await predict() == [("guarded", "RenderNotAuthorized")]
     assert (await harness.admin.get(path))["automountServiceAccountToken"] is False
 
     await harness.until_applied(harness.push(by=ADMIN, message="review\n\nEndorse-Input: app"), "app")

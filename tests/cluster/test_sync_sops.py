@@ -19,6 +19,10 @@ pytestmark = pytest.mark.cluster
 
 KEY = AgeKey()
 DECRYPTING = {"path": "app", "render": {"kustomize": {}}, "decryption": {"secretRef": {"name": "sops-age"}}}
+GUARDING_RULES = (
+    "rules:\n  - {kinds: [Secret], verbs: [edit, delete], roles: [policy-admin-role]}\n"
+    '  - {paths: ["app/**"], verbs: [edit, delete], roles: [policy-admin-role, platform-author-role]}\n'
+)
 
 
 def encrypt_secret(name="radius", password="tulip-one", key=KEY):
@@ -120,13 +124,32 @@ async def test_the_keys_are_read_with_the_rights_of_the_sync(harness):
 
 
 async def test_encryption_does_not_get_around_a_rule_for_secrets(harness):
-    rules = (
-        "rules:\n  - {kinds: [Secret], verbs: [edit, delete], roles: [policy-admin-role]}\n"
-        '  - {paths: ["app/**"], verbs: [edit, delete], roles: [policy-admin-role, platform-author-role]}\n'
-    )
-    harness.push({POLICY_PATH: policy_text(harness.keys).replace("rules:\n", rules)}, by=ADMIN)
+    harness.push({POLICY_PATH: policy_text(harness.keys).replace("rules:\n", GUARDING_RULES)}, by=ADMIN)
     await put_key(harness)
     await harness.until_applied(await start(harness, {"app/radius.yaml": encrypt_secret()}, by=ADMIN), "app")
     commit = harness.push({"app/radius.yaml": encrypt_secret(password="rose")}, by=PLATFORM)
     assert list(await until_held(harness, commit, "RenderNotAuthorized")) == ["radius"]
     assert (await read_secret(harness))["password"] == b"tulip-one"
+
+
+async def test_a_sync_without_a_render_decrypts_and_keeps_to_the_rule_for_secrets(harness, control_plane):
+    async def diff():
+        arguments = ("diff", "app", "-n", harness.namespace, "-o", "json")
+        done = await run_cli(*arguments, kubeconfig=control_plane.kubeconfig, cwd=harness.repo.path)
+        return [item["action"] for item in done.json["items"] if item["object"].endswith("radius")]
+
+    harness.push({POLICY_PATH: policy_text(harness.keys).replace("rules:\n", GUARDING_RULES)}, by=ADMIN)
+    await put_key(harness)
+    commit = harness.push({"app/radius.yaml": encrypt_secret(), "app/map.yaml": config_map("map")}, by=ADMIN)
+    await harness.until_accepted(commit)
+    await harness.sync("app", path="app", decryption=DECRYPTING["decryption"])
+    await harness.until_applied(commit, "app")
+    expected = {"password": b"tulip-one", "token": b"tulip-two"}
+    assert (await read_secret(harness), await diff()) == (expected, ["same"])
+
+    commit = harness.push(delete=["app/radius.yaml"], by=PLATFORM)
+    assert list(await until_held(harness, commit, "AuthorityMissing")) == ["radius"]
+    assert (await read_secret(harness), await diff()) == (expected, ["held"])
+
+    await harness.until_applied(harness.push(by=ADMIN, message="review\n\nEndorse-Input: app"), "app")
+    assert await read_secret(harness) == {}

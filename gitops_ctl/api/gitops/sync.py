@@ -121,7 +121,7 @@ class SyncSpec(Model):
     render: Render | None = None
     """Build the manifests with Kustomize or Helm. If omitted, the files under `path` are applied as they are."""
     decryption: Decryption | None = None
-    """Decrypt rendered Secrets that are encrypted with SOPS. If omitted, they are held."""
+    """Decrypt Secrets that are encrypted with SOPS. If omitted, they are held."""
     service_account_name: DnsName
     """ServiceAccount in the same namespace that is impersonated for every apply, prune and Secret read."""
     kube_config_secret_ref: SecretKeyRef | None = None
@@ -159,13 +159,6 @@ class SyncSpec(Model):
     """Objects to wait for, and custom health rules."""
     suspend: bool = False
     """Stop applying, pruning and repairing drift."""
-
-    @rule(
-        "!has(self.decryption) || has(self.render)",
-        message="decryption needs render; for a directory of plain files, set render: {kustomize: {}}",
-    )
-    def _decrypts_a_render(self) -> bool:
-        return self.decryption is None or self.render is not None
 
 
 class SyncCounts(Model):

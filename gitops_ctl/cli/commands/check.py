@@ -2,7 +2,7 @@
 
 import sys
 from collections.abc import Iterable, Mapping, Sequence
-from contextlib import chdir
+from contextlib import chdir, suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
@@ -26,6 +26,7 @@ from gitops_ctl.documents.check.repository import AcceptedVersion, CheckRequest,
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.files.nac_data import is_data_file
 from gitops_ctl.documents.files.selection import is_document_name
+from gitops_ctl.git.git_cli import run_git
 from gitops_ctl.scheduling.options import SchedulingOptions
 
 if TYPE_CHECKING:
@@ -74,7 +75,7 @@ def change_directory(context: click.Context, _parameter: click.Parameter, direct
     "--against",
     metavar="REVISION",
     help="Accepted revision that admission policies and consent rules use as the old version. "
-    "The commits above it are also checked for authority.",
+    "An object that the commits above it get held is an error, and not a warning.",
 )
 @click.option("--changed", is_flag=True, help="Report only problems in files that Git shows as changed.")
 @click.option("--strict", is_flag=True, help="Treat warnings as errors.")
@@ -146,7 +147,7 @@ def check(  # noqa: PLR0913 - one parameter per option
         accepted=_load_accepted(target.root, against) if against else None,
         params={_REFERENCES: {"data": {"workerNamespace": options.worker_namespace}}},
         prepare=partial(register_domains, options, nodes=nodes),
-        render=partial(_check_renders, target),
+        render=partial(_check_renders, target, against),
         set_rule_kinds=_CROSS_FILE_KINDS,
         shared_rule_kinds=frozenset({GroupKind(CONFIG_GROUP, "IOSXEConfig")}),
     )
@@ -157,33 +158,45 @@ def check(  # noqa: PLR0913 - one parameter per option
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
         ) from error
-    if against and (held := _list_held(target, against)):
+    if (against or _has_unpushed_commits(target.root)) and (held := _list_held(target, against)):
         findings = replace(findings, problems=sort_diagnostics([*findings.problems, *held]))
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
 
 
-def _list_held(target: CheckScope, against: str) -> list[Diagnostic]:
-    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
+def _has_unpushed_commits(root: Path) -> bool:
+    """Running git is faster than loading libgit2 and the cryptography, which most runs do not need."""
+    with suppress(Refused):
+        return (root / POLICY_PATH).is_file() and bool(run_git("rev-list", "-1", "@{upstream}..HEAD", directory=root))
+    return False
+
+
+def _list_held(target: CheckScope, against: str | None) -> list[Diagnostic]:
+    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer.
+
+    Without `against`, the upstream branch stands for it. They are warnings then: reviewers may still adopt the commits.
+    """
     from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
     from gitops_ctl.cli.history import RevisionRange, open_checkout  # noqa: PLC0415
 
     with open_checkout(target.root) as checkout:
         try:
-            revisions = RevisionRange(f"{against}..HEAD")
+            revisions = RevisionRange(f"{against}..HEAD" if against else None)
             request = checkout.build_range_request(revisions, policy_path=POLICY_PATH, now=SystemClock().wall())
         except NotFound:  # without a trust policy, no commit is accepted
             return []
-        held, prefix = list_held_documents(checkout.store, request), _build_path_prefix(target.root)
-    return [replace(item, file=prefix + item.file) for item in held if target.shows(item.file)]
+        held = list_held_documents(checkout.store, request) if against or request.accepted else ()
+    prefix = _build_path_prefix(target.root)
+    shown = (replace(item, file=prefix + item.file) for item in held if target.shows(item.file))
+    return [item if against else replace(item, severity="warning") for item in shown]
 
 
 def _check_renders(
-    target: CheckScope, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
+    target: CheckScope, against: str | None, request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str]
 ) -> RenderReport:
     from gitops_ctl.cli.render.check import check_renders  # noqa: PLC0415 - few repositories need it
 
-    return check_renders(request, sync_files, crd_files, target=target)
+    return check_renders(request, sync_files, crd_files, target=target, against=against)
 
 
 def _find_problems(request: CheckRequest, target: CheckScope, *, use_cache: bool) -> CheckResult:

@@ -3,6 +3,7 @@
 import asyncio
 import functools
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -10,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from gitops_ctl.api.gitops.kinds import parse_sync
+from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.app.registry import register_domains
 from gitops_ctl.cli.cluster_uid import fetch_cluster_uid
@@ -21,17 +22,18 @@ from gitops_ctl.cli.output import CommandResult, OutputFormat, Table, echo, outp
 from gitops_ctl.cli.scheduling.findings import live_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import GitopsError, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import NamespacedName
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.files.worktree import find_repository_root
 from gitops_ctl.documents.revision_cache import DocumentCache, load_directory, load_set
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.resources import GIT_SOURCE
 from gitops_ctl.scheduling.options import SchedulingOptions
 from gitops_ctl.sync.desired.index import DesiredStateIndex, DocumentLoader
 from gitops_ctl.sync.desired.loader import CheckedLoader, DocumentValidator
-from gitops_ctl.sync.desired.rendered import RenderedSet, RenderLoader
+from gitops_ctl.sync.desired.rendered import RenderedSet, RenderLoader, build_guard
 from gitops_ctl.sync.desired.self_managed import find_outdated_field, is_authoritative
 from gitops_ctl.sync.drift.diff import format_differences
 from gitops_ctl.sync.explain.dry_run import DiffRequest, build_checkout_revision, compare
@@ -47,9 +49,11 @@ from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryStore, load
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.pipeline import get_service_account_user
-from gitops_ctl.trust.provenance import AcceptedRevisions
+from gitops_ctl.trust.authority.screen import Authority
+from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 if TYPE_CHECKING:
+    from gitops_ctl.cli.render.audit import CheckoutAudit
     from gitops_ctl.cli.render.checkout import CheckoutRenderer
 
 _COLUMNS: Final = ("ACTION", "OBJECT", "PLACE", "REASON")
@@ -132,7 +136,9 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
     syncs = _parse_syncs(objects)
     sync = _select_sync(syncs, settings)
     cluster_uid = await fetch_cluster_uid(client, syncs=syncs)
-    revision = build_checkout_revision(NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name))
+    source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
+    audit = await _open_audit(client, source, settings)
+    revision = build_checkout_revision(source, audit.revision.provenance.authority if audit else Authority())
     revisions = AcceptedRevisions()
     revisions.publish(revision)
     clusters = ClusterPool(client, on_change=lambda _owner, _item: None)
@@ -143,7 +149,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
         cluster_uid=cluster_uid,
         recorded=lambda other: load_recorded_ids(client, other, owner=index.get_owner(other)),
         are_in_one_cluster=clusters.are_same,
-        render=build_checkout_render(settings.directory, revision=settings.revision),
+        render=build_checkout_render(settings.directory, revision=settings.revision, audit=audit),
     )
     index: DesiredStateIndex = build_index(syncs=SyncLister.from_syncs(syncs))
     inventory_owner = InventoryOwner(
@@ -165,6 +171,18 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
             comparison = second if first is None else merge_comparisons(first, second)
     documents = await asyncio.to_thread(index.load_documents, sync, revision=revision)
     return replace(comparison, findings=await _find_live_diagnostics(client, settings, sync, documents))
+
+
+async def _open_audit(client: KubeClient, name: NamespacedName, settings: DiffOptions) -> "CheckoutAudit | None":
+    """Return the audit of the checkout's commits; None without the GitSource or the history since its root."""
+    from gitops_ctl.cli.render.audit import open_source_audit  # noqa: PLC0415 - it loads the cryptography
+
+    try:
+        source = parse_git_source(await client.get(GIT_SOURCE.path(name.namespace, name.name)))
+        tip, now = settings.revision or "HEAD", client.clock.wall()
+        return await asyncio.to_thread(open_source_audit, settings.directory, source, tip=tip, now=now)
+    except (Forbidden, NotFound, Refused):
+        return None
 
 
 async def _apply_declared_spec(request: DiffRequest, sync: Sync, *, objects: Sequence[JsonObject]) -> Sync:
@@ -213,7 +231,7 @@ def _select_sync(syncs: list[Sync], settings: DiffOptions) -> Sync:
     return match
 
 
-def build_checkout_loader(directory: Path, *, revision: str) -> DocumentLoader:
+def build_checkout_loader(directory: Path, *, revision: str, decrypts: bool = False) -> DocumentLoader:
     """Return a loader for the documents in the work tree, or in `revision` if it is given.
 
     When the loader is called with a specific commit, such as the one last applied, it reads that commit instead.
@@ -225,23 +243,22 @@ def build_checkout_loader(directory: Path, *, revision: str) -> DocumentLoader:
 
     def read_commit(commit: str, path: str) -> DocumentSet:
         with open_checkout(directory) as repository:
-            return load_set(
-                repository.store, tree=repository.store.links(repository.commit(commit)).tree, path=path, cache=cache
-            )
+            tree = repository.store.links(repository.commit(commit)).tree
+            return load_set(repository.store, tree=tree, path=path, cache=cache, decrypts=decrypts)
 
     if not revision:
         root = find_repository_root(directory)
         return lambda requested, path: (
-            read_commit(requested.commit, path) if requested.commit else _load_work_tree(root, path)
+            read_commit(requested.commit, path) if requested.commit else _load_work_tree(root, path, decrypts=decrypts)
         )
     with open_checkout(directory) as checkout:
         chosen = checkout.commit(revision)
     return lambda requested, path: read_commit(requested.commit or chosen, path)
 
 
-def build_checkout_render(directory: Path, *, revision: str) -> RenderLoader:
-    """Like `build_checkout_loader`, for Syncs that render."""
-    validator = DocumentValidator()
+def build_checkout_render(directory: Path, *, revision: str, audit: "CheckoutAudit | None" = None) -> RenderLoader:
+    """Like `build_checkout_loader`, for Syncs that render or decrypt."""
+    validator, load_plain = DocumentValidator(), build_checkout_loader(directory, revision=revision, decrypts=True)
 
     @functools.cache
     def open_renderer() -> "CheckoutRenderer":
@@ -249,19 +266,29 @@ def build_checkout_render(directory: Path, *, revision: str) -> RenderLoader:
 
         return CheckoutRenderer(find_repository_root(directory))
 
-    return lambda requested, sync: RenderedSet(
-        validator.validate(open_renderer().render(sync, commit=requested.commit or revision))
-    )
+    def load(requested: AcceptedRevision, sync: Sync) -> RenderedSet:
+        rendered = sync.spec.render and open_renderer().render_with_inputs(sync, commit=requested.commit or revision)
+        documents = rendered.documents if rendered else load_plain(requested, sync.spec.path)
+        if audit is not None and not requested.commit:
+            with suppress(NotFound):  # a partial clone lacks old files
+                if rendered:
+                    result = audit.auditor.audit_output(sync, audit.revision, rendered)
+                else:
+                    result = audit.auditor.audit_secrets(sync, audit.revision, documents)
+                return RenderedSet(validator.validate(result.documents), build_guard(sync, result))
+        return RenderedSet(validator.validate(documents))
+
+    return load
 
 
-def _load_work_tree(root: Path, path: str) -> DocumentSet:
+def _load_work_tree(root: Path, path: str, *, decrypts: bool) -> DocumentSet:
     if not (root / path.strip("/")).is_dir():
         raise NotFound(
             f"directory {path} does not exist",
             subject=str(root),
             hint="run the command in a checkout of the Sync's source",
         )
-    return load_directory(root, path=path)
+    return load_directory(root, path=path, decrypts=decrypts)
 
 
 def build_diff_result(comparison: Comparison) -> CommandResult:

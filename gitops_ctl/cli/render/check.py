@@ -1,11 +1,13 @@
-"""The part of `gitops-ctl check` for Syncs that render."""
+"""The part of `gitops-ctl check` for Syncs that render or decrypt."""
 
 import os
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext
 from dataclasses import replace
+from pathlib import Path
 
+from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.check_target import CheckScope
 from gitops_ctl.cli.render.checkout import CheckoutRenderer
 from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
@@ -20,13 +22,19 @@ from gitops_ctl.render.declared import DeclaredSync, list_declared_syncs
 
 
 def check_renders(
-    request: CheckRequest, sync_files: Sequence[str], crd_files: Sequence[str], *, target: CheckScope
+    request: CheckRequest,
+    sync_files: Sequence[str],
+    crd_files: Sequence[str],
+    *,
+    target: CheckScope,
+    against: str | None = None,
 ) -> RenderReport:
     """Render and validate the Syncs in these files. A diagnostic is shown if its Sync or one of its inputs is."""
     documents = [item for file in sync_files for item in load((request.root / file).read_bytes(), file=file).documents]
-    syncs = [item for item in list_declared_syncs(documents) if item.sync.spec.render is not None]
+    declared, renderer = list(list_declared_syncs(documents)), CheckoutRenderer(request.root)
+    syncs = [item for item in declared if item.sync.spec.render is not None]
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        outputs = list(pool.map(CheckoutRenderer(request.root).render_declared, syncs))
+        outputs = list(pool.map(renderer.render_declared, syncs))
     if request.prepare is not None:
         request.prepare()
     crds = [*load_crds(request.root, crd_files), *map(to_crd_document, request.cluster_crds)]
@@ -34,6 +42,9 @@ def check_renders(
     with PolicySandbox(policies, params=request.params) if policies else nullcontext() as sandbox:
         checked = check_outputs(outputs, crds=crds, policies=sandbox)
         problems = [problem for output, problem in checked if _is_shown(problem, output, target)]
+    decrypting = [SyncOutput(item) for item in declared if item.sync.spec.decryption and not item.sync.spec.render]
+    holds = _predict_holds(request.root, [*outputs, *decrypting], renderer, against)
+    problems += (problem for output, problem in holds if _is_shown(problem, output, target))
     inputs = (file for output in outputs if output.rendered for file in output.rendered.inputs.files)
     files = list_rendered_files(syncs, inputs)
     rendered = [document for output in outputs for document in output.documents]
@@ -43,6 +54,16 @@ def check_renders(
         objects=tuple(document.id for document in rendered),
         crds=tuple(document.tree for document in rendered if is_crd(document)),
     )
+
+
+def _predict_holds(
+    root: Path, outputs: Sequence[SyncOutput], renderer: CheckoutRenderer, against: str | None
+) -> Sequence[tuple[SyncOutput, Diagnostic]]:
+    if not (root / POLICY_PATH).is_file():
+        return ()
+    from gitops_ctl.cli.render.holds import predict_holds  # noqa: PLC0415 - it loads the cryptography
+
+    return predict_holds(root, outputs, renderer=renderer, against=against)
 
 
 def _list_invalid_paths(documents: Sequence[Document], valid: Sequence[DeclaredSync]) -> set[str]:

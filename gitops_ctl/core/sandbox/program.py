@@ -104,7 +104,9 @@ def _measure_memory(pid: int) -> int:
     return (resident - shared) * resource.getpagesize()
 
 
-def _read_output(process: subprocess.Popen[bytes], limits: ProgramLimits, report_memory: Callable[[int], None]) -> ChildOutput:
+def _read_output(
+    process: subprocess.Popen[bytes], limits: ProgramLimits, report_memory: Callable[[int], None]
+) -> ChildOutput:
     assert process.stdin is not None
     assert process.stdout is not None
     assert process.stderr is not None

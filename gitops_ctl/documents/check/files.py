@@ -26,6 +26,7 @@ from gitops_ctl.documents.loader import Document, Loaded, load
 from gitops_ctl.documents.rules.document_rules import CONSENT_DIRECTORY
 from gitops_ctl.documents.rules.references import ReferenceNode, collect_references
 from gitops_ctl.documents.shape import GIT_ONLY_KINDS, POLICY_KINDS
+from gitops_ctl.documents.sops.marking import add_encrypted_secrets
 
 if TYPE_CHECKING:
     from gitops_ctl.documents.cel.policy_sandbox import PolicySandbox
@@ -113,6 +114,8 @@ def _open_policy_sandbox(inputs: CheckInputs) -> AbstractContextManager["PolicyS
 def _check_file(path: str, checker: PerSyncChecker, inputs: CheckInputs) -> FileReport:
     data = (inputs.root / path).read_bytes()
     loaded = load(data, file=path)
+    if inputs.sync_paths.is_decrypted(path):
+        loaded = add_encrypted_secrets(loaded, lambda: data)
     problems = list(loaded.problems)
     checker.server_only.clear()
     for document in loaded.documents:

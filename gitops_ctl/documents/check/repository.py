@@ -81,7 +81,7 @@ class CheckRequest:
         prepare: called before the first file is validated, to register the rules of higher layers.
         set_rule_kinds: kinds that trigger set rules. Files without them are not read for those rules.
         shared_rule_kinds: the same, for rules that only compare documents that refer to the same object.
-        render: checks the Syncs that render, given the files with such Syncs and those with CRDs.
+        render: checks the Syncs that render or decrypt, given the files with such Syncs and those with CRDs.
     """
 
     root: Path
@@ -171,7 +171,11 @@ def check_repository(request: CheckRequest, *, cache: CheckCache | None = None) 
 def _render(request: CheckRequest, files: _Files) -> CheckRequest:
     """Check the Syncs that render, and set their inputs aside. Return the request with the CRDs that they produce."""
     ignored = {file.path for file in files.hidden} - files.unrendered
-    paths = [path for path, syncs in files.syncs.items() if path not in ignored and any(s.renders for s in syncs)]
+    paths = [
+        path
+        for path, syncs in files.syncs.items()
+        if path not in ignored and any(s.renders or s.decrypts for s in syncs)
+    ]
     if not paths or request.render is None:
         return request
     report = files.rendered = request.render(request, sorted(paths), sorted(files.crds))
@@ -268,7 +272,7 @@ def _compute_cache_key(request: CheckRequest, files: _Files) -> str:
     parts: dict[str, object] = {
         "crds": {path: [files.digests[path], path in hidden] for path in files.crds},
         "cluster": [obj.get("spec") for obj in request.cluster_crds],
-        "units": [files.sync_paths.syncs, files.sync_paths.unignored],
+        "units": [files.sync_paths.syncs, files.sync_paths.unignored, sorted(files.sync_paths.decrypting)],
         "policies": [digest_file(path.read_bytes()) for path in request.policies],
         "params": request.params if request.policies else None,
         # The old version of a document may come from a file that was deleted.

@@ -38,6 +38,7 @@ class SyncPath(NamedTuple):
     directory: str
     namespace: str
     renders: bool = False
+    decrypts: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,10 +48,12 @@ class SyncPathIndex:
     Attributes:
         syncs: the target namespaces of each Sync directory.
         unignored: maps each file that is ignored above its Sync's path, and so is still read, to that path.
+        decrypting: the directories whose Sync has `spec.decryption`.
     """
 
     syncs: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     unignored: Mapping[str, str] = field(default_factory=dict)
+    decrypting: frozenset[str] = frozenset()
 
     def list_readers(self, file: str) -> list[str]:
         """Return the directories of the Syncs that read a file, outermost first."""
@@ -58,6 +61,11 @@ class SyncPathIndex:
             return []
         start = len(self.unignored.get(file, ""))
         return [directory for directory in list_parents(file) if directory in self.syncs and len(directory) >= start]
+
+    def is_decrypted(self, file: str) -> bool:
+        """Return True if Syncs read a file, and all of them decrypt."""
+        readers = self.list_readers(file) if self.decrypting else ()
+        return bool(readers) and self.decrypting.issuperset(readers)
 
     def get_outermost(self, file: str) -> str:
         """Return the outermost Sync directory of a file; empty for the root or if there is none."""
@@ -69,7 +77,7 @@ class SyncPathIndex:
 
     def merge(self, before: "SyncPathIndex") -> "SyncPathIndex":
         """Return the index with the directories of an earlier revision added."""
-        return SyncPathIndex({**before.syncs, **self.syncs}, {**before.unignored, **self.unignored})
+        return SyncPathIndex({**before.syncs, **self.syncs}, {**before.unignored, **self.unignored}, self.decrypting)
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +105,7 @@ def find_sync_paths(documents: Iterable["Document"]) -> tuple[SyncPath, ...]:
             normalize_directory(get_str(document.tree, "spec", "path")),
             get_str(document.tree, "spec", "targetNamespace"),
             "render" in get_object(document.tree, "spec"),
+            "decryption" in get_object(document.tree, "spec"),
         )
         for document in documents
         if document.id.group_kind == SYNC
@@ -120,6 +129,7 @@ def select_per_sync(
     selections: list[FileSelection[EntryT]] = []
     syncs: dict[str, tuple[str, ...]] = {}
     unignored: dict[str, str] = {}
+    decrypting: set[str] = set()
     pending = sorted((0, path) for path in given)  # the given paths first, then the outermost Sync paths
     while pending:
         _, path = heappop(pending)
@@ -132,11 +142,13 @@ def select_per_sync(
         files |= fresh
         if path and ("" in given or path not in given):
             unignored |= dict.fromkeys(fresh, path)
-        for directory, namespace, _ in (sync for item in fresh.values() for sync in syncs_in(item) if not sync.renders):
+        declared = (sync for item in fresh.values() for sync in syncs_in(item) if not sync.renders)
+        for directory, namespace, _, decrypts in declared:
+            decrypting.update([directory] if decrypts else ())
             if directory not in syncs and directory and not ignoring.isdisjoint(list_parents(directory)):
                 heappush(pending, (1, directory))
             syncs[directory] = tuple(sorted({*syncs.get(directory, ()), namespace} - {""}))
-    return _merge_selections(selections, files), SyncPathIndex(syncs, unignored)
+    return _merge_selections(selections, files), SyncPathIndex(syncs, unignored, frozenset(decrypting))
 
 
 def _slice_directory(ordered: Sequence[EntryT], directory: str) -> Sequence[EntryT]:

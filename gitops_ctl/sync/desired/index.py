@@ -28,6 +28,7 @@ from gitops_ctl.sync.desired.rendered import (
     RenderLoader,
     RenderPending,
     describe_unrendered,
+    needs_audit,
     refuse_render,
 )
 from gitops_ctl.sync.desired.self_managed import diff_routing_fields, get_sync_id, list_declared_syncs
@@ -119,10 +120,10 @@ class DesiredStateIndex:
     async def _is_still_valid(
         self, known: _CachedState, sync: Sync, revision: AcceptedRevision, discovery: Discovery
     ) -> bool:
-        """Return True if a new revision would give the same state. A render can read any file and has its own cache."""
+        """Return True if a new revision would give the same state. An audit depends on more than one directory."""
         return (
             self._changes is not None
-            and sync.spec.render is None
+            and not needs_audit(sync)
             and all(_find_scope(gvk, discovery) == scope for gvk, scope in known.scopes.items())
             and await self._changes.is_unchanged(sync.spec.path, known.revision, revision)
         )
@@ -149,8 +150,9 @@ class DesiredStateIndex:
         return state if loaded.guard is None else replace(state, guard=loaded.guard)
 
     def _load_or_render(self, sync: Sync, revision: AcceptedRevision) -> RenderedSet:
-        is_plain = sync.spec.render is None
-        loaded = RenderedSet(self._load(revision, sync.spec.path)) if is_plain else self._render(revision, sync)
+        loaded = (
+            self._render(revision, sync) if needs_audit(sync) else RenderedSet(self._load(revision, sync.spec.path))
+        )
         namespace = sync.spec.target_namespace or ""
         documents = revision.provenance.authority.screen(loaded.documents, namespace=namespace)
         return replace(loaded, documents=_apply_set_rules(documents, namespace=namespace))

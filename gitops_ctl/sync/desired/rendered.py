@@ -1,16 +1,19 @@
 """What a Sync needs to know about a render, and the holds that follow from who changed its inputs (ADR 27). No I/O."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
-from gitops_ctl.core.ids import ObjectId
+from gitops_ctl.core.ids import GroupKind, ObjectId
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.sync.model import DesiredState, HeldObject, InventoryEntry, RenderGuard
 from gitops_ctl.trust.provenance import AcceptedRevision
+
+if TYPE_CHECKING:
+    from gitops_ctl.render.accepted import AuditedRender
 
 RENDER_ERRORS: Final = frozenset(
     {ErrorCode.RENDER_FAILED, ErrorCode.RENDER_NOT_AUTHORIZED, ErrorCode.REMOTE_UNAVAILABLE}
@@ -28,14 +31,25 @@ class RenderPending(Exception):
 
 @dataclass(frozen=True, slots=True)
 class RenderedSet:
-    """The validated output of a render. A checkout has no accepted history, and so no `guard`."""
+    """The validated documents of a Sync that renders or decrypts. There is no `guard` without a known history."""
 
     documents: DocumentSet
     guard: RenderGuard | None = None
 
 
 RenderLoader = Callable[[AcceptedRevision, Sync], RenderedSet]
-"""Renders a Sync that has `spec.render`, or raises GitopsError or RenderPending. Runs in a thread."""
+"""Loads a Sync that `needs_audit`, or raises GitopsError or RenderPending. Runs in a thread."""
+
+
+def needs_audit(sync: Sync) -> bool:
+    """Return True if a Sync has objects that the verifier has not seen in their commits."""
+    return sync.spec.render is not None or sync.spec.decryption is not None
+
+
+def build_guard(sync: Sync, audit: "AuditedRender") -> RenderGuard:
+    """Return what `hold_unauthorized` needs of an audit."""
+    holds_all = sync.spec.on_document_error == "HoldUnit"
+    return RenderGuard(audit.find_denial, audit.plain_names, holds_all, audit.unauthorized, audit.undeletable)
 
 
 def refuse_render(_revision: AcceptedRevision, _sync: Sync) -> RenderedSet:
@@ -56,10 +70,12 @@ def hold_unauthorized(state: DesiredState, entries: Mapping[ObjectId, InventoryE
         elif not is_applied and (text := guard.unauthorized.get((item.group_kind, item.name), "")):
             held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, desired.file, desired.line))
     for item in entries.keys() - state.declared_ids if prunes else ():
-        if not _was_deleted_from_git(entries[item], guard) and (
+        if not was_deleted_from_git(item, entries[item].file, guard.plain_names) and (
             text := guard.find_denial(item.group_kind, "delete", False)
         ):
             held.append(HeldObject(item, ErrorCode.RENDER_NOT_AUTHORIZED, text, entries[item].file))
+        elif text := guard.undeletable.get(item, ""):
+            held.append(HeldObject(item, ErrorCode.AUTHORITY_MISSING, text, entries[item].file))
     if not held:
         return state
     denied = {item.id for item in held}
@@ -69,10 +85,9 @@ def hold_unauthorized(state: DesiredState, entries: Mapping[ObjectId, InventoryE
     )
 
 
-def _was_deleted_from_git(entry: InventoryEntry, guard: RenderGuard) -> bool:
+def was_deleted_from_git(item: ObjectId, file: str, plain_names: Collection[tuple[GroupKind, str]] | None) -> bool:
     """Return True if the object came from a plain document that is gone. That commit needed the right to delete it."""
-    names = guard.plain_names
-    return names is not None and not is_rendered_file(entry.file) and (entry.id.group_kind, entry.id.name) not in names
+    return plain_names is not None and not is_rendered_file(file) and (item.group_kind, item.name) not in plain_names
 
 
 def describe_unrendered(documents: DocumentSet) -> DesiredState:

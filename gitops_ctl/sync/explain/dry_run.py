@@ -1,7 +1,7 @@
 """Preview what a Sync would do if a checkout were its accepted revision.
 
 The checkout replaces the accepted revision, so the manager's own code evaluates documents, ownership, the other Syncs
-of the source and the prune guards. Each object costs one read and one dry run. Signatures are not verified: a consent
+of the source and the prune guards. Each object costs one read and one dry run. Commits are not verified: a consent
 counts as written.
 """
 
@@ -31,6 +31,7 @@ from gitops_ctl.sync.desired.expiry import is_expired
 from gitops_ctl.sync.desired.holds import evaluate_hold
 from gitops_ctl.sync.desired.index import DesiredStateIndex
 from gitops_ctl.sync.desired.last_applied import LastApplied
+from gitops_ctl.sync.desired.rendered import hold_unauthorized
 from gitops_ctl.sync.drift.ignored import keep_ignored_fields
 from gitops_ctl.sync.explain.controls import describe_apply
 from gitops_ctl.sync.explain.model import (
@@ -66,6 +67,7 @@ from gitops_ctl.sync.prune.plan import explain_stop, find_candidates
 from gitops_ctl.sync.prune.run import RemovalPlan, plan_removal
 from gitops_ctl.sync.prune.step import PruneContext, prepare_removal
 from gitops_ctl.sync.state import SyncState
+from gitops_ctl.trust.authority.screen import Authority
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 CONCURRENCY: Final = 16
@@ -92,8 +94,8 @@ class DiffRequest:
     account: str | None = None
 
 
-def build_checkout_revision(source: NamespacedName) -> AcceptedRevision:
-    """Return a placeholder accepted revision for a checkout, without provenance."""
+def build_checkout_revision(source: NamespacedName, authority: Authority | None = None) -> AcceptedRevision:
+    """Return a placeholder accepted revision for a checkout, without the provenance of fields."""
     return AcceptedRevision(
         source=source,
         uid="",
@@ -102,7 +104,7 @@ def build_checkout_revision(source: NamespacedName) -> AcceptedRevision:
         commit="",
         tree="",
         store_path=Path(),
-        provenance=Provenance(),
+        provenance=Provenance(authority=authority or Authority()),
         generation=0,
         trusted=True,
         effects_allowed=True,
@@ -118,7 +120,7 @@ async def compare(request: DiffRequest) -> Comparison:
     sync = request.sync
     discovery = await request.cluster.mapper.get_discovery()
     state = await request.index.get_state(sync, revision=request.revision, discovery=discovery)
-    state = split_hooks(state)
+    state = split_hooks(hold_unauthorized(state, request.entries, prunes=sync.spec.prune.enabled))
     dry_run = _DryRun(request, discovery, state)
     items = list(list_held_items(state, request.entries))
     remover = Remover(request.cluster, request.account, require_leader=lambda: None)

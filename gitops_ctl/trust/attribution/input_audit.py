@@ -100,6 +100,13 @@ class InputAudit:
             self._denials[key] = next(denials, "")
         return self._denials[key]
 
+    def find_first_denied_step(self, kind: GroupKind, verb: str, is_plain: bool) -> int | None:
+        """Return the step since which `find_denial` has had a reason, or None."""
+        relevant = (history for history in self.inputs if history.is_list or not is_plain)
+        found = ((history, self._find_open_change(history, kind, verb)) for history in relevant)
+        steps = (version.step for history, change in found for version in history.versions if change in version.changes)
+        return min(steps, default=None)
+
     def _find_open_change(self, history: InputHistory, kind: GroupKind, verb: str) -> InputChange | None:
         return find_open_change(history, lambda change: not self._is_allowed(change, history.path, kind, verb))
 

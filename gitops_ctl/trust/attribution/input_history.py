@@ -59,9 +59,13 @@ class _Log:
 
 
 class InputHistoryCache:
-    """Keeps the log of one source between commits. Not thread-safe."""
+    """Keeps the log of one source between commits. Not thread-safe.
 
-    def __init__(self, verdicts: VerdictCache | None = None) -> None:
+    `skips_unknown_authors` is for predictions in a checkout, which has unsigned commits and no evidence of reviews.
+    """
+
+    def __init__(self, verdicts: VerdictCache | None = None, *, skips_unknown_authors: bool = False) -> None:
+        self._skips_unknown_authors = skips_unknown_authors
         self._verdicts = verdicts or VerdictCache()
         self._log: _Log | None = None
         self._key: tuple[object, ...] = ()
@@ -81,6 +85,7 @@ class InputHistoryCache:
         key = (request.root, request.policy_path)
         log, self._log = self._log if self._key == key else None, None
         reader = InputHistoryReader(store, request=request, commit=commit, cache=self._verdicts, drafts=drafts or {})
+        reader.skips_unknown_authors = self._skips_unknown_authors
         self._log, self._key = reader.extend(log or _Log(root)), key
         return reader
 
@@ -103,6 +108,7 @@ class InputHistoryReader:
         self._unknown_authors: dict[int, Mapping[str, list[InputChange]]] = {}
         self._graph = MergeGraph(store, root=request.root.commit, tip=commit)
         self._log = _Log(request.root.commit)
+        self.skips_unknown_authors = False
 
     @cached_property
     def _verifier(self) -> CommitVerifier:
@@ -208,6 +214,7 @@ class InputHistoryReader:
         return [
             replace(item, endorsements=tuple(self._list_later(item, index, endorsements))) if endorsements else item
             for item in self._list_authors(index, path)
+            if item.persons or not self.skips_unknown_authors
         ]
 
     def _list_later(

@@ -241,7 +241,7 @@ class WriteIndex:
     @cached_property
     def _sync_paths(self) -> SyncPathIndex:
         targets: dict[str, tuple[str, ...]] = {}
-        for directory, namespace, _ in find_sync_paths(self._list_documents(SYNC)):
+        for directory, namespace, *_ in find_sync_paths(self._list_documents(SYNC)):
             targets[directory] = (*targets.get(directory, ()), namespace)
         return SyncPathIndex(targets)
 

@@ -372,13 +372,6 @@ SYNC_CASES = (
         "jsonnet needs kustomize",
         cel=True,
     ),
-    _sync(
-        "decryption",
-        {"render": {"kustomize": {}}, "decryption": {"secretRef": {"name": "age"}}},
-        {"decryption": {"secretRef": {"name": "age"}}},
-        "decryption needs render",
-        cel=True,
-    ),
     _sync("wait", {"wait": True}, {"wait": "no"}, "must be of type boolean"),
     _sync("suspend", {"suspend": True}, {"suspend": "no"}, "must be of type boolean"),
 )

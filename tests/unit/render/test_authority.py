@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
+from gitops_ctl.cli.main import run
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import NamespacedName, ObjectId
@@ -369,3 +370,28 @@ def test_a_render_brings_no_trust_root_from_someone_without_trust(tmp_path: Path
     }
     assert site.commit("ann", files)["own"] is ErrorCode.AUTHORITY_MISSING
     assert site.commit("adm", message="reviewed\n\nEndorse-Input: .") == {}
+
+
+@pytest.mark.slow
+def test_check_predicts_a_hold_only_for_an_object_that_would_change(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def predict(*arguments: str) -> list[str]:
+        run(["check", "--no-cache", "-o", "json", *arguments])
+        problems = json.loads(capsys.readouterr().out)["problems"]
+        return [item["severity"] for item in problems if item["code"] == "GC1051" and "ann" in item["message"]]
+
+    site = begin(tmp_path, APP | {"syncs/app.yaml": sync_document(KUSTOMIZE, prune={"enabled": True})})
+    repo, listed = site.scenario.repo, ("role.yaml", "map.yaml")
+    monkeypatch.chdir(repo.path)
+    assert (site.commit("adm", {"app/role.yaml": role(verb="list")}), predict()) == ({}, [])
+    harmless = {"app/kustomization.yaml": kustomization(*listed, patches=[patch("ConfigMap", "/data/value", "2")])}
+    assert (site.commit("ann", harmless), predict()) == ({}, [])
+
+    accepted = repo.head()
+    assert site.commit("adm", {"app/role.yaml": role(verb="watch")}) == {"role": DENIED}
+    assert (predict(), predict("--against", accepted), predict("--against", "HEAD")) == (["warning"], ["error"], [])
+    assert (site.commit("adm", message="review\n\nEndorse-Input: app"), predict()) == ({}, [])
+
+    assert site.commit("ann", {"app/kustomization.yaml": kustomization("map.yaml")}) == {"role": DENIED}
+    assert predict() == ["warning"]

@@ -6,6 +6,7 @@ import pytest
 
 from gitops_ctl.api.names import POLICY_PATH
 from gitops_ctl.cli.main import run
+from gitops_ctl.git.git_cli import run_git
 from tests.support.api.network_controllers import a_controller, a_controller_config
 from tests.support.trust.scenario import usual_team
 from tests.support.trust.sites import (
@@ -200,5 +201,8 @@ def test_verify_and_check_name_what_the_manager_holds(sites, capsys, monkeypatch
     assert verify("HEAD") == (0, [OWN])
     assert run(["check", "--against", accepted, "app/a"]) == 1
     assert "GC1047" in capsys.readouterr().out
+    run_git("branch", "pushed", accepted, directory=sites.repo.path)
+    run_git("branch", "--set-upstream-to", "pushed", directory=sites.repo.path)
+    assert (run(["check", "app/a"]), "GC1047" in capsys.readouterr().out) == (0, True)
     sites.commit("adm", message="reviewed\n\nEndorse-Input: app/a")
     assert verify(f"{accepted}..HEAD") == (0, [])
