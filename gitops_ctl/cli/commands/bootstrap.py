@@ -5,6 +5,7 @@ change nothing, and different values are shown as a diff and confirmed again, wh
 Settings that a repeated run does not mention are kept.
 """
 
+import asyncio
 import os
 import re
 import shlex
@@ -17,6 +18,7 @@ from click.core import ParameterSource
 
 from gitops_ctl.api import patterns
 from gitops_ctl.api.gitops.kinds import parse_git_source, parse_sync
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, POLICY_PATH
 from gitops_ctl.bootstrap.grant import plan_grant
 from gitops_ctl.bootstrap.install import (
@@ -50,13 +52,13 @@ from gitops_ctl.cli.connection import (
     validate_namespace,
 )
 from gitops_ctl.cli.output import confirm, echo
-from gitops_ctl.cli.setup.permissions import build_permissions, format_objects, list_resources, write_next_steps
+from gitops_ctl.cli.setup.permissions import build_permissions, format_objects, list_account_resources, write_next_steps
 from gitops_ctl.cli.setup.wait import wait_for_source, wait_until_ready
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Refused
 from gitops_ctl.core.ids import ObjectId
-from gitops_ctl.core.json_value import EMPTY, JsonObject, get_str
+from gitops_ctl.core.json_value import EMPTY, JsonObject, get_object
 from gitops_ctl.git.remote.transport import ChildTransport, Credentials
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.git.tree import find_entry
@@ -121,7 +123,7 @@ class BootstrapOptions:
 @click.option(
     "--grant",
     is_flag=True,
-    help="Give the ServiceAccount the least permissions for the objects of the root commit. They are shown first.",
+    help="Give the ServiceAccount the least permissions for the objects of the root commit, including rendered ones. They are shown first.",
 )
 @click.option("--wait", is_flag=True, help="Wait until the Sync is Ready, and print the status.")
 @click.option("--timeout", type=click.FloatRange(1), default=300.0, show_default=True, help="Seconds for --wait.")
@@ -309,9 +311,8 @@ async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Ten
     objects = tuple(build_desired_objects(tenant, existing, given=settings.given))
     is_synced = has_sync(existing, given=settings.given)
     tenant = merge_existing_settings(tenant, existing, given=settings.given)
-    with ObjectStore.open(root.store) as store:
-        namespace = get_str(existing.sync, "spec", "targetNamespace")
-        resources = list_resources(store, root.commit.tree, path=tenant.path, target_namespace=namespace)
+    sync = _build_future_sync(tenant, existing)
+    resources = await asyncio.to_thread(list_account_resources, root.store, root.commit.tree, sync)
     if settings.grant and is_synced:
         objects = await _add_grant(client, settings, tenant=tenant, objects=objects, resources=resources)
     mapper = RestMapper(client)
@@ -338,6 +339,13 @@ async def _set_up(client: KubeClient, settings: BootstrapOptions, *, tenant: Ten
     command = ["gitops-ctl", "status", "-n", tenant.namespace, "--watch"]
     command += ["--kubeconfig", str(settings.target.kubeconfig)] if "local" in settings.given else []
     write_next_steps(tenant, resources, is_granted=settings.grant, status_command=shlex.join(command))
+
+
+def _build_future_sync(tenant: Tenant, existing: ExistingObjects) -> Sync:
+    """Return the Sync as this run leaves it. `tenant` already has the settings that an existing one keeps."""
+    new = build_sync(tenant)
+    spec = {**get_object(new, "spec"), **get_object(existing.sync, "spec")}
+    return parse_sync({**new, "spec": {**spec, "path": tenant.path, "serviceAccountName": tenant.service_account}})
 
 
 async def _add_grant(

@@ -65,6 +65,10 @@ class CheckoutRenderer:
         with self.open_tree(commit) as tree:
             return self._renderer.render(sync, tree, remotes=self._remotes, slot=commit)
 
+    def render_tree(self, sync: Sync, tree: FileTree) -> DocumentSet:
+        """Like `render`, for files that are not in the checkout."""
+        return self._renderer.render(sync, tree, remotes=self._remotes).documents
+
     def render_declared(self, declared: DeclaredSync) -> SyncOutput:
         """Render a Sync from the work tree, and turn a failure into a diagnostic."""
         with self.open_tree() as tree:

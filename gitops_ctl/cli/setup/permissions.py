@@ -1,27 +1,96 @@
 """The permissions that a new Sync needs, which `bootstrap` grants or prints among the next steps."""
 
 from collections.abc import Iterator, Sequence
+from functools import partial
+from pathlib import Path
+from typing import Final
 
 import yaml
 
+from gitops_ctl.api.gitops.sync import Sync
 from gitops_ctl.api.names import GROUP, RBAC_GROUP
 from gitops_ctl.bootstrap.install import Tenant, build_sync
 from gitops_ctl.bootstrap.rbac import RbacOptions, Resources, ServiceAccountRef, build_rbac
 from gitops_ctl.cli.output import echo
+from gitops_ctl.core.canonical import digest
+from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.ids import ObjectId
 from gitops_ctl.core.json_value import JsonObject
+from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
 from gitops_ctl.documents.schemas.catalog import SchemaCatalog, is_crd
 from gitops_ctl.git.store import ObjectStore
 from gitops_ctl.kube.resources import Resource
+from gitops_ctl.render.declared import list_declared_syncs
+from gitops_ctl.render.trees import GitTree
+
+_MAX_SYNCS: Final = 5000
+"""A chart can render a Sync with new values each time."""
 
 
 def list_resources(store: ObjectStore, tree: str, *, path: str, target_namespace: str) -> Resources:
     """Return the objects that the tree of a commit declares, each with its resource."""
-    document_set = load_set(store, tree=tree, path=path, cache=DocumentCache())
-    catalog = SchemaCatalog(crds=(document for document in document_set.documents if is_crd(document)))
+    return _index_resources([(load_set(store, tree=tree, path=path, cache=DocumentCache()), target_namespace)])
+
+
+def list_account_resources(directory: Path, tree: str, first: Sync) -> Resources:
+    """Return the objects of a Sync, and of the Syncs that it leads to and that share its source and its account.
+
+    It renders them, so it is not to be used in an event loop. What gets no permission is named in a warning.
+    """
+    sets: list[tuple[DocumentSet, str]] = []
+    pending, seen = [first], set[str]()
+    with ObjectStore.open(directory) as store:
+        load = partial(_load_documents, store, tree, DocumentCache())
+        while pending and len(sets) < _MAX_SYNCS:
+            sync = pending.pop()
+            sets.append((documents := load(sync), sync.spec.target_namespace or ""))
+            for item in list_declared_syncs(documents.documents):
+                key = digest([item.sync.metadata.name, item.sync.spec.to_dict()])
+                if key not in seen and _shares_account(item.sync, first, namespace=sets[-1][1]):
+                    pending.append(item.sync)
+                seen.add(key)
+    return _index_resources(sets)
+
+
+def _shares_account(sync: Sync, first: Sync, *, namespace: str) -> bool:
+    """Nothing is granted to another account, because the authors of a Sync choose it."""
+    spec, own = sync.spec, (first.metadata.namespace, first.spec.service_account_name, first.spec.source_ref)
+    if spec.kube_config_secret_ref is not None:
+        return False
+    if (sync.metadata.namespace or namespace, spec.service_account_name, spec.source_ref) == own:
+        return True
+    _warn(sync, "it has another ServiceAccount or GitSource, so its objects are left to `gitops-ctl rights`")
+    return False
+
+
+def _load_documents(store: ObjectStore, tree: str, cache: DocumentCache, sync: Sync) -> DocumentSet:
+    spec = sync.spec
+    if spec.decryption is not None:
+        _warn(
+            sync, f"its account must also be allowed to get Secret {spec.decryption.secret_ref.name}, with the age keys"
+        )
+    if spec.render is None:
+        return load_set(store, tree=tree, path=spec.path, cache=cache, decrypts=spec.decryption is not None)
+    from gitops_ctl.cli.render.checkout import CheckoutRenderer  # noqa: PLC0415 - few repositories need it
+
+    try:
+        return CheckoutRenderer(Path()).render_tree(sync, GitTree(store, tree))
+    except GitopsError as error:
+        _warn(sync, f"it cannot be rendered here, so its objects are left to `gitops-ctl rights`: {error.message}")
+        return DocumentSet(tree, spec.path, (), ())
+
+
+def _warn(sync: Sync, text: str) -> None:
+    echo(f"warning: Sync {sync.metadata.name}: {text}", err=True)
+
+
+def _index_resources(sets: Sequence[tuple[DocumentSet, str]]) -> Resources:
+    """Each set comes with its target namespace. One Sync may apply the CRDs for the objects of another."""
+    documents = [(document, namespace) for found, namespace in sets for document in found.documents]
+    catalog = SchemaCatalog(crds={document.id: document for document, _ in documents if is_crd(document)}.values())
     resources = {}
-    for document in document_set.documents:
+    for document, target_namespace in documents:
         item, known = document.id, catalog.is_namespaced(document.gvk)
         namespace = item.namespace or target_namespace
         resource = Resource(document.gvk, catalog.get_plural(document.gvk), bool(namespace) if known is None else known)
