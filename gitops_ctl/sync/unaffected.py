@@ -26,6 +26,7 @@ def record_outcome(sync: Sync, revision: AcceptedRevision, sync_state: SyncState
         shards=outcome.shards,
         entries=outcome.entries,
         is_unchanged=True,
+        shared=outcome.shared,
     )
     spec = sync.spec
     has_other_inputs = spec.windows or spec.render or spec.kube_config_secret_ref or sync_state.depends_on_others

@@ -17,7 +17,7 @@ from gitops_ctl.cli.findings import OUTPUT_FORMATS, CheckResult, write_findings
 from gitops_ctl.cli.scheduling.options import check_options
 from gitops_ctl.core.clock import SystemClock
 from gitops_ctl.core.codes import ErrorCode
-from gitops_ctl.core.errors import Forbidden, NotFound, Refused
+from gitops_ctl.core.errors import Forbidden, GitopsError, NotFound, Refused
 from gitops_ctl.core.ids import GroupKind
 from gitops_ctl.core.json_value import JsonObject, get_str
 from gitops_ctl.core.system.gc_pause import pause_gc
@@ -158,24 +158,24 @@ def check(  # noqa: PLR0913 - one parameter per option
         raise Refused(
             f"cannot read the file: {error.strerror}", code=ErrorCode.USAGE, subject=str(error.filename)
         ) from error
-    if (against or _has_unpushed_commits(target.root)) and (held := _list_held(target, against)):
+    if held := _list_held(target, against) if against else _list_unpushed_holds(target):
         findings = replace(findings, problems=sort_diagnostics([*findings.problems, *held]))
     write_findings(findings, form=form, stream=sys.stdout)
     return 1 if findings.errors or (strict and findings.problems) else 0
 
 
-def _has_unpushed_commits(root: Path) -> bool:
-    """Running git is faster than loading libgit2 and the cryptography, which most runs do not need."""
-    with suppress(Refused):
-        return (root / POLICY_PATH).is_file() and bool(run_git("rev-list", "-1", "@{upstream}..HEAD", directory=root))
-    return False
+def _list_unpushed_holds(target: CheckScope) -> list[Diagnostic]:
+    """Take the upstream branch as accepted. The holds are warnings, because reviewers may still adopt the commits."""
+    with suppress(GitopsError):  # there is no upstream, or the history cannot be read
+        # Running git is faster than loading libgit2 and the cryptography, which most runs do not need.
+        unpushed = ("rev-list", "-1", "@{upstream}..HEAD")
+        if (target.root / POLICY_PATH).is_file() and run_git(*unpushed, directory=target.root):
+            return [replace(item, severity="warning") for item in _list_held(target, None)]
+    return []
 
 
 def _list_held(target: CheckScope, against: str | None) -> list[Diagnostic]:
-    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer.
-
-    Without `against`, the upstream branch stands for it. They are warnings then: reviewers may still adopt the commits.
-    """
+    """Return the documents that are held for a commit above the accepted revision. Uncommitted edits have no signer."""
     from gitops_ctl.cli.authority import list_held_documents  # noqa: PLC0415 - these load the cryptography
     from gitops_ctl.cli.history import RevisionRange, open_checkout  # noqa: PLC0415
 
@@ -187,8 +187,7 @@ def _list_held(target: CheckScope, against: str | None) -> list[Diagnostic]:
             return []
         held = list_held_documents(checkout.store, request) if against or request.accepted else ()
     prefix = _build_path_prefix(target.root)
-    shown = (replace(item, file=prefix + item.file) for item in held if target.shows(item.file))
-    return [item if against else replace(item, severity="warning") for item in shown]
+    return [replace(item, file=prefix + item.file) for item in held if target.shows(item.file)]
 
 
 def _check_renders(

@@ -49,7 +49,6 @@ from gitops_ctl.sync.inventory.store import InventoryOwner, InventoryStore, load
 from gitops_ctl.sync.lister import SyncLister
 from gitops_ctl.sync.live.cluster_pool import ClusterPool
 from gitops_ctl.sync.pipeline import get_service_account_user
-from gitops_ctl.trust.authority.screen import Authority
 from gitops_ctl.trust.provenance import AcceptedRevision, AcceptedRevisions
 
 if TYPE_CHECKING:
@@ -138,7 +137,7 @@ async def run_diff_with_client(client: KubeClient, settings: DiffOptions) -> Com
     cluster_uid = await fetch_cluster_uid(client, syncs=syncs)
     source = NamespacedName(sync.metadata.namespace, sync.spec.source_ref.name)
     audit = await _open_audit(client, source, settings)
-    revision = build_checkout_revision(source, audit.revision.provenance.authority if audit else Authority())
+    revision = build_checkout_revision(source, audit.revision.provenance if audit else None)
     revisions = AcceptedRevisions()
     revisions.publish(revision)
     clusters = ClusterPool(client, on_change=lambda _owner, _item: None)

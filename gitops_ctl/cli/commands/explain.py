@@ -302,7 +302,7 @@ def _load_documents(checkout: Checkout, commit: str, details: JsonObject) -> tup
         rendered = CheckoutRenderer(checkout.path).render_with_inputs(parse_sync(sync), commit=commit)
         return rendered.documents, rendered.inputs.files
     store, path = checkout.store, get_str(details, "path").removeprefix("(root)")
-    return load_set(store, tree=store.links(commit).tree, path=path, cache=DocumentCache()), ()
+    return load_set(store, tree=store.links(commit).tree, path=path, cache=DocumentCache(), decrypts=True), ()
 
 
 def _describe_history(
@@ -320,6 +320,8 @@ def _describe_history(
         raise NotFound(f"{object_id} is not declared in {request.tip}")
     if is_rendered_file(document.file):
         return {"file": document.file, "inputs": ", ".join(sorted(inputs))}
+    if document.encrypted:  # the verifier has not seen it
+        return {"file": document.file}
     cache = VerdictCache()
     touched = find_last_change(store, request=request, document=document, cache=cache)
     location: dict[str, JsonValue] = {"file": f"{document.file}:{document.line}"}

@@ -24,6 +24,7 @@ from gitops_ctl.documents.diagnostic import Diagnostic
 from gitops_ctl.documents.document_set import DocumentSet, is_rendered_file
 from gitops_ctl.documents.loader import Document
 from gitops_ctl.documents.revision_cache import DocumentCache, load_set
+from gitops_ctl.documents.rules.hooks import parse_hook
 from gitops_ctl.git.tree import diff_trees
 from gitops_ctl.render.accepted import AuditedRender
 from gitops_ctl.render.checks import SyncOutput
@@ -83,10 +84,9 @@ class _Prediction:
             kind, is_plain = item.id.group_kind, not is_rendered_file(item.file)
             denial = audit.find_denial(kind, "edit", is_plain)
             code = ErrorCode.RENDER_NOT_AUTHORIZED if denial else ErrorCode.AUTHORITY_MISSING
-            if denial := denial or audit.unauthorized.get((kind, item.id.name), ""):
-                applied = load_applied(kind, "edit", is_plain).get(item.id)
-                if applied is None or applied.digest != item.digest:
-                    yield item.id, code, denial
+            denial = denial or audit.unauthorized.get((kind, item.id.name), "")
+            if denial and _is_written(item, audit.documents, load_applied(kind, "edit", is_plain)):
+                yield item.id, code, denial
         rules = audit.inputs.newest.rules if audit.inputs is not None and declared.sync.spec.prune.enabled else ()
         kinds = {kind for rule in rules for kind in rule.kinds or (_ANY_KIND,)}
         denied = (kind for kind in kinds if audit.find_denial(kind, "delete", False))
@@ -124,6 +124,12 @@ class _Prediction:
 
     def _load(self, commit: str, path: str) -> DocumentSet:
         return load_set(self._store, tree=self._store.links(commit).tree, path=path, cache=self._cache, decrypts=True)
+
+
+def _is_written(document: Document, output: DocumentSet, applied: Mapping[ObjectId, Document]) -> bool:
+    """Return True if an object has changed. A hook runs again when any object has."""
+    compared = output.documents if parse_hook(document.tree) else [document]
+    return any(item.id not in applied or applied[item.id].digest != item.digest for item in compared)
 
 
 def _build_hold(declared: DeclaredSync, name: ObjectId, code: ErrorCode, denial: str, *, is_error: bool) -> Diagnostic:

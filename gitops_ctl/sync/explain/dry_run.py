@@ -67,7 +67,6 @@ from gitops_ctl.sync.prune.plan import explain_stop, find_candidates
 from gitops_ctl.sync.prune.run import RemovalPlan, plan_removal
 from gitops_ctl.sync.prune.step import PruneContext, prepare_removal
 from gitops_ctl.sync.state import SyncState
-from gitops_ctl.trust.authority.screen import Authority
 from gitops_ctl.trust.provenance import AcceptedRevision, Provenance
 
 CONCURRENCY: Final = 16
@@ -94,8 +93,8 @@ class DiffRequest:
     account: str | None = None
 
 
-def build_checkout_revision(source: NamespacedName, authority: Authority | None = None) -> AcceptedRevision:
-    """Return a placeholder accepted revision for a checkout, without the provenance of fields."""
+def build_checkout_revision(source: NamespacedName, provenance: Provenance | None = None) -> AcceptedRevision:
+    """Return a placeholder accepted revision for a checkout. Its fields have no known origin."""
     return AcceptedRevision(
         source=source,
         uid="",
@@ -104,7 +103,7 @@ def build_checkout_revision(source: NamespacedName, authority: Authority | None 
         commit="",
         tree="",
         store_path=Path(),
-        provenance=Provenance(authority=authority or Authority()),
+        provenance=provenance or Provenance(),
         generation=0,
         trusted=True,
         effects_allowed=True,

@@ -395,3 +395,16 @@ def test_check_predicts_a_hold_only_for_an_object_that_would_change(
 
     assert site.commit("ann", {"app/kustomization.yaml": kustomization("map.yaml")}) == {"role": DENIED}
     assert predict() == ["warning"]
+
+
+@pytest.mark.slow
+def test_check_predicts_the_hold_of_an_unchanged_hook_that_would_run(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    hook = role().replace('"name": "role"', '"name": "role", "annotations": {"helm.sh/hook": "pre-upgrade"}')
+    files = chart("app", {"hook.yaml": hook, "map.yaml": template("map", ".Values.text")}, values="text: a")
+    declared = {"syncs/app.yaml": sync_document({"helm": {}, "hooks": "Run"}, targetNamespace="team")}
+    repo = TrustScenario.begin(tmp_path, build_policy(), files=files | declared).repo
+    monkeypatch.chdir(repo.path)
+    repo.commit({"app/values.yaml": "text: b"}, signer=usual_team()["ann"])
+    assert (run(["check", "--against", "HEAD~1"]), "GC1051" in capsys.readouterr().out) == (1, True)
