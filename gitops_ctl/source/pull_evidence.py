@@ -68,8 +68,10 @@ class PullEvidenceReader:
             # After a poll, the server has just served the branch, so the fault is with this head.
             if not request.is_polled or isinstance(error, (InternalError, RateLimited)):
                 raise
-            return ReviewReading(replace(evidence, head_error=redact_text(error.message)), adapter.name, request.now)
-        return ReviewReading(replace(evidence, inspection=inspection), adapter.name, request.now)
+            evidence = replace(evidence, head_error=redact_text(error.message), failing_since=request.now)
+        else:
+            evidence = replace(evidence, inspection=inspection)
+        return ReviewReading(evidence, adapter.name, request.now)
 
     async def _read_reviews(self, pull: PullRequest, *, project: ForgeRepository) -> tuple[Review, ...]:
         """Return the reviews. A forge shows them as a diff against the base, so the base must be ours throughout."""

@@ -79,7 +79,7 @@ async def verify_with_reviews(
             if refused.merge not in known or not _satisfies(known[refused.merge].evidence, refused):
                 return replace(result, verified=_add_forge_error(verified, error), failure=error)
             reading = known[refused.merge]
-        readings[refused.merge] = reading = _keep_inspection(reading, before=known.get(refused.merge))
+        readings[refused.merge] = reading = _relate_failure(reading, before=known.get(refused.merge))
         request = replace(request, reviews={**request.reviews, refused.merge: reading.evidence})
 
 
@@ -101,9 +101,14 @@ def select_retained(before: Mapping[str, ReviewEvidence], result: ReviewedResult
     }
 
 
-def _keep_inspection(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
-    """A head that was inspected in the last reconcile has not changed."""
-    return before if reading.evidence.head_error and before and before.evidence.inspection else reading
+def _relate_failure(reading: ReviewReading, *, before: ReviewReading | None) -> ReviewReading:
+    """If the head cannot be read, keep the last reconcile's inspection, or the time at which the failures began."""
+    if not reading.evidence.head_error or before is None:
+        return reading
+    if before.evidence.inspection:
+        return before
+    since = before.evidence.failing_since or reading.evidence.failing_since
+    return replace(reading, evidence=replace(reading.evidence, failing_since=since))
 
 
 def _satisfies(evidence: ReviewEvidence | None, refused: RefusedCommit) -> bool:

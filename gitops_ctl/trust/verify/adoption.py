@@ -139,7 +139,7 @@ def _may_be_squash(step: MainlineStep) -> bool:
 def _require_readable_head(evidence: ReviewEvidence | None, *, commit: str, scope: VerificationScope) -> None:
     if evidence is None or not evidence.head_error:
         return
-    is_recent = scope.now - scope.first_seen(evidence.merge) < PULL_LOOKUP_GRACE
+    is_recent = scope.now - (evidence.failing_since or scope.now) < PULL_LOOKUP_GRACE
     raise CommitRefused(
         f"the reviewed head {evidence.head} of pull request {evidence.number} cannot be read: {evidence.head_error}",
         code=ErrorCode.NEEDS_FORGE_REVIEWS if is_recent else ErrorCode.HEAD_UNAVAILABLE,

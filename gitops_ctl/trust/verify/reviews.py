@@ -61,6 +61,7 @@ class ReviewEvidence:
         number: the pull request number. It is 0 in inspected evidence if the forge has no such pull request.
         inspection: set if the reviewers are to adopt commits of the forge.
         head_error: why there is no inspection although the forge answered. Such evidence is never stored.
+        failing_since: when the head first could not be read, in an unbroken row of failures.
     """
 
     merge: str
@@ -69,6 +70,7 @@ class ReviewEvidence:
     number: int = 0
     inspection: PullInspection | None = None
     head_error: str = field(default="", compare=False)
+    failing_since: datetime | None = field(default=None, compare=False)
 
 
 def list_reviewers(evidence: ReviewEvidence, *, policy: TrustPolicy, head: str) -> tuple[str, ...]:

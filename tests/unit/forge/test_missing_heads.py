@@ -62,7 +62,7 @@ class TestMissingHead(TeamFixture):
         git.error = RateLimited("slow down")
         assert (await poll_after_grace(team))["Ready"]["reason"] == "NeedsForgeReviews"
         git.error = GONE
-        rejected = (await team.poll())["rejected"]
+        rejected = (await poll_after_grace(team))["rejected"]
         assert (rejected["commit"], rejected["reason"], team.in_force) == (squash, "HeadUnavailable", base)
         assert base in rejected["recoverCommand"]
         git.error = None
