@@ -155,6 +155,8 @@ proxy:
   # http://host:port. For a proxy with a login, name a Secret whose key `url` is http://user:password@host:port instead.
   url: ""
   secretName: ""
+  # Another proxy for ssh:// sources: http://host:port or socks5://host:port. With a login, use that Secret's key `sshUrl`.
+  sshUrl: ""
   # Hosts, domains and networks to reach directly, in addition to .svc and .cluster.local.
   noProxy: []
 

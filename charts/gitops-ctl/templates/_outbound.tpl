@@ -19,6 +19,19 @@
   value: {{ $proxy.url | quote }}
   {{- end }}
 {{- end }}
+{{- end }}
+{{- if $proxy.sshUrl }}
+- name: ALL_PROXY
+  value: {{ $proxy.sshUrl | quote }}
+{{- else if $proxy.secretName }}
+- name: ALL_PROXY
+  valueFrom:
+    secretKeyRef:
+      name: {{ $proxy.secretName | quote }}
+      key: sshUrl
+      optional: true
+{{- end }}
+{{- if or $proxy.url $proxy.secretName $proxy.sshUrl }}
 - name: NO_PROXY
   value: {{ concat (list ".svc" ".cluster.local") ($proxy.noProxy | default list) | join "," | quote }}
 {{- end }}

@@ -74,6 +74,14 @@ def test_the_proxy_is_in_the_environment_of_the_manager(proxy, source):
     assert {"name": "NO_PROXY", "value": ".svc,.cluster.local,10.0.0.0/8"} in container["env"]
 
 
+def test_ssh_can_have_a_proxy_of_its_own():
+    (container,) = get_pod(render({"proxy": {"sshUrl": "socks5://socks.example.net"}}))["spec"]["containers"]
+    assert {item["name"]: item["value"] for item in container["env"] if item["name"].endswith("_PROXY")} == {
+        "ALL_PROXY": "socks5://socks.example.net",
+        "NO_PROXY": ".svc,.cluster.local",
+    }
+
+
 def test_the_values_of_an_older_release_can_be_reused():
     assert render({"monitoring": None, "notifications": None, "proxy": None}) == render({})
 
