@@ -1,4 +1,4 @@
-"""Make a refused status write visible on its object, for every kind and every writer (ADR 0051).
+"""Make a refused status write visible on its object, for every kind and every writer (ADR 0050).
 
 The stored status is kept, except that Ready becomes False and a phase that says "healthy" is withdrawn. The writer still
 gets the error, so nothing that waits for the record goes ahead. Its next accepted status replaces the condition.
@@ -23,6 +23,7 @@ from gitops_ctl.kube.apply_body import escape_for_yaml
 from gitops_ctl.kube.errors import FieldConflict, ServerRefused, StatusRefused
 from gitops_ctl.kube.event_body import EventText, build_event, get_events_path
 from gitops_ctl.kube.request import APPLY, JSON_PATCH, MERGE_PATCH, ApiRequest, HttpTransport, parse_resource
+from gitops_ctl.kube.resources import UPGRADE
 
 STATUS_LIMIT_BYTES: Final = 512 * 1024
 """An applied status above this size has an unbounded list."""
@@ -102,7 +103,9 @@ async def _report(transport: HttpTransport, request: ApiRequest, error: GitopsEr
     message = f"the status is out of date, because the update by {manager} was refused: {error.message}"
     owned = _get_owned_fields(live, manager=manager, operation="Apply" if request.content_type == APPLY else "Update")
     # Another writer's conditions are off limits: its next apply would conflict, and admission denies it.
-    writes_conditions = "conditions" in get_object(sent, "status") or "f:conditions" in owned
+    # The worker of an upgrade sets them only in a step, so the retry of any other patch would not restore them.
+    restores_conditions = "f:conditions" in owned and get_str(live, "kind") != UPGRADE.gvk.kind
+    writes_conditions = "conditions" in get_object(sent, "status") or restores_conditions
     if writes_conditions and not isinstance(error, Forbidden) and (change := _plan_fallback(live, message, now=now)):
         with suppress(GitopsError):
             await transport.perform(_build_request(request, live, change, owned=owned))
