@@ -21,6 +21,7 @@ import yaml
 from gitops_ctl.core.errors import GitopsError
 from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.local.programs.renderers import locate_renderer
+from gitops_ctl.migrate.argo.sources import match_braces
 from gitops_ctl.migrate.model import SyncDraft
 from tools.migration.charts import LocalChartStore
 
@@ -157,7 +158,12 @@ class ReferenceBuilder:
         if has_kustomization:
             return parse_objects(self._kustomize(directory, source.get("kustomize", {}), draft))
         options = source.get("directory", {})
-        files = directory.glob("**/*" if options.get("recurse") else "*")
+        files = (
+            file
+            for file in directory.glob("**/*" if options.get("recurse") else "*")
+            if match_braces(options.get("include") or "*", name := str(file.relative_to(directory)))
+            and not match_braces(options.get("exclude", ""), name)
+        )
         texts = (
             self._evaluate(file, directory, options.get("jsonnet", {}))
             if file.suffix == ".jsonnet"

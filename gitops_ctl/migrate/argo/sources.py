@@ -80,7 +80,7 @@ def _convert_manifests(source: SourceObject, at: str, draft: SyncDraft, location
     include, exclude = (source.take_text(f"{at}.directory.{name}") for name in ("include", "exclude"))
     prefix, patterns, programs = f"{directory}/" if directory else "", dict[str, None](), list[JsonValue]()
     for file in (path.removeprefix(prefix) for path in files.all_paths[1] if path.startswith(prefix)):
-        is_wanted = (not include or _match_braces(include, file)) and not _match_braces(exclude, file)
+        is_wanted = (not include or match_braces(include, file)) and not match_braces(exclude, file)
         if "/" in file and not recurses:
             patterns |= {"/*/": None} if is_document_name(file) else {}
         elif file.endswith(".jsonnet") and is_wanted:
@@ -109,9 +109,10 @@ def _convert_jsonnet(source: SourceObject, at: str, directory: str) -> dict[str,
     return drop_empty(options)
 
 
-def _match_braces(pattern: str, file: str) -> bool:
+def match_braces(pattern: str, file: str) -> bool:
+    """Match a file against the `include` or `exclude` of a directory source."""
     if match := re.fullmatch(r"(.*)\{([^{}]*)\}(.*)", pattern):
-        return any(_match_braces(f"{match[1]}{choice}{match[3]}", file) for choice in match[2].split(","))
+        return any(match_braces(f"{match[1]}{choice}{match[3]}", file) for choice in match[2].split(","))
     return fnmatchcase(file, pattern)
 
 
