@@ -14,7 +14,7 @@ from gitops_ctl.core.json_value import JsonObject, get_object, get_objects, get_
 from gitops_ctl.migrate.checkout import Location, RepositoryFiles, join_path
 from gitops_ctl.migrate.model import SyncDraft
 from gitops_ctl.render.errors import build_fetch_error
-from gitops_ctl.render.pins import is_same_version
+from gitops_ctl.render.pins import is_same_version, to_https
 from gitops_ctl.render.remotes import RemoteStore
 
 
@@ -42,6 +42,7 @@ class ChartPinner:
         Raises:
             GitopsError: its repository cannot be reached, or lacks the version.
         """
+        chart = {**chart, "repository": to_https(get_str(chart, "repository"))}
         key = tuple(get_str(chart, name) for name in ("repository", "name", "version", "digest"))
         for pin in earlier:
             is_same = all(get_str(pin, name) == get_str(chart, name) for name in ("repository", "name"))

@@ -44,6 +44,11 @@ def is_same_version(left: str, right: str) -> bool:
     return len({version.removeprefix("v").replace("_", "+") for version in (left, right)}) == 1
 
 
+def to_https(repository: str) -> str:
+    """Return the URL at which a chart repository is read. A plain HTTP URL stands for the same one over HTTPS."""
+    return re.sub(r"^http://", "https://", repository)
+
+
 def split_git_url(reference: str) -> tuple[str, str, str]:
     """Return the HTTPS URL, directory and ref of a remote base. An SSH URL stands for the same repository."""
     location, _, query = reference.removeprefix("git::").partition("?")
@@ -81,7 +86,7 @@ class PinResolver:
 
     def find_chart(self, repository: str, name: str, version: str, *, source: str) -> PinnedChart:
         """Return the pin for a chart that the file `source` names. `version` may be a range, which the pin settles."""
-        is_exact = _EXACT_VERSION.fullmatch(version) is not None
+        repository, is_exact = to_https(repository), _EXACT_VERSION.fullmatch(version) is not None
         for pin in (*self.added_charts, *self.settings.charts):
             is_named = (pin.repository.rstrip("/"), pin.name) == (repository.rstrip("/"), name)
             if is_named and (not is_exact or is_same_version(pin.version, version)):

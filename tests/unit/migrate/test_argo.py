@@ -259,6 +259,13 @@ def test_a_set_in_the_values_of_argo_cds_own_chart_is_found(
     assert [(verdict, name.rpartition("/")[2]) for verdict, name, _ in results] == [expected]
 
 
+def test_a_dependency_with_a_plain_http_url_is_pinned_over_https(bench: MigrationBench) -> None:
+    dependencies = [{"name": "web", "version": "1.2.0", "repository": CHARTS.replace("https", "http")}]
+    bench.write({**chart("app", {}, dependencies=dependencies), "web.yaml": build_application("web", {"path": "app"})})
+    bench.migrate()
+    assert [pin["repository"] for pin in bench.read_specs()["web"]["render"]["charts"]] == [CHARTS]
+
+
 def test_argo_cd_itself_gets_no_sync(bench: MigrationBench) -> None:
     labels = {"labels": {"app.kubernetes.io/name": "argocd-application-controller"}}
     controller = build_object("apps/v1", "StatefulSet", "controller", metadata=labels)
