@@ -56,7 +56,7 @@ class Outbox:
         self._is_filled = asyncio.Event()
         self._bucket = TokenBucket(rate=1 / INTERVAL_S, burst=BURST)
         self._metrics = deps.metrics.add_endpoint(endpoint.name, count_queued=lambda: len(self._queue))
-        self._retry_s = 0.0
+        self._retry_s, self._batch_size = 0.0, MAX_BATCH
         self._last_failure = ""
         self._has_overflowed = False
 
@@ -98,12 +98,13 @@ class Outbox:
             log.warning("notifications expired", endpoint=self.endpoint.name, count=count)
 
     async def _send_batch(self) -> None:
-        batch = [notification for _, notification in islice(self._queue, MAX_BATCH)]
+        batch = [notification for _, notification in islice(self._queue, self._batch_size)]
         try:
             await self._deps.send(self.endpoint, batch, self.cluster)
         except TransientError as error:
             self._back_off(error.retry_after_s or 0.0)
             self._report(error, batch[0].subject)
+            self._make_way(len(batch))
         except Exception:  # a bug here must not end the manager
             self._back_off(MAX_RETRY_S)
             log.exception("notification crashed", endpoint=self.endpoint.name)
@@ -111,9 +112,15 @@ class Outbox:
             for _ in batch:
                 self._queue.popleft()
             self._on_done()
-            self._retry_s, self._last_failure = 0.0, ""
+            self._retry_s, self._last_failure, self._batch_size = 0.0, "", min(MAX_BATCH, 2 * self._batch_size)
             self._metrics.delivered.inc(len(batch))
             self._metrics.up.set(1)
+
+    def _make_way(self, count: int) -> None:
+        """After an hour the message itself may be the cause, and failures never expire. Halve it, or send others first."""
+        if self._queue[0][0] < self._deps.clock.boot_s() - MAX_AGE_S:
+            self._batch_size = max(1, count // 2)
+            self._queue.rotate(-1 if count == 1 else 0)
 
     def _back_off(self, requested_s: float) -> None:
         self._retry_s = min(MAX_RETRY_S, max(FIRST_RETRY_S, 2 * self._retry_s, requested_s))

@@ -37,7 +37,7 @@ class Harness:
             await asyncio.Event().wait()
         if endpoint.chat == "bug":
             raise KeyError
-        if endpoint.chat != "ok":
+        if endpoint.chat != "ok" or any(item.subject.key.name == "refused" for item in notifications):
             wait_s = 42 if endpoint.chat == "busy" else None
             raise TransientError("no connection", code=ErrorCode.NOTIFICATION_FAILED, retry_after_s=wait_s)
         self.delivered.setdefault(endpoint.name, []).extend(item.subject.key.name for item in notifications)
@@ -119,6 +119,15 @@ async def test_a_dead_endpoint_is_retried_with_backoff_reported_once_and_given_u
     ]
     assert harness.read("notification_failures_total") == len(times)
     assert (harness.read("notification_endpoint_up"), harness.read("notifications_dropped_total")) == (0, 1)
+
+
+async def test_a_failure_that_an_endpoint_never_accepts_blocks_no_other(harness):
+    harness.start(endpoint("ok"))
+    for name in ("a", "refused", "b", "c"):
+        subject = a_subject(name, kind="IOSXESoftwareRollout")
+        harness.notifier.observe_change(subject, NO_SUMMARY, ObjectSummary(phase="Failed"))
+    await harness.clock.advance(2 * MAX_AGE_S)
+    assert (harness.delivered, harness.read("notifications_queued")) == ({"chat": ["a", "b", "c"]}, 1)
 
 
 async def test_retry_after_is_honoured(harness):
