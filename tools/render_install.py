@@ -44,17 +44,11 @@ _ORDER = (
 
 
 def chart_objects(
-    values: dict[str, Any] | None = None,
-    *,
-    name: str = "gitops-ctl",
-    namespace: str = SYSTEM_NAMESPACE,
-    is_upgrade: bool = False,
+    values: dict[str, Any] | None = None, *, name: str = "gitops-ctl", namespace: str = SYSTEM_NAMESPACE
 ) -> list[dict[str, Any]]:
     """The objects of the chart with `values` over its defaults, in the order of their application."""
     with helm_python.Chart.load(CHART) as chart:
-        files = chart.render(
-            values=values, name=name, namespace=namespace, is_install=not is_upgrade, is_upgrade=is_upgrade
-        )
+        files = chart.render(values=values, name=name, namespace=namespace)
     texts = [text for path, text in sorted(files.items()) if path.endswith(".yaml")]
     objects = [tree for text in texts for tree in yaml.load_all(text, Loader=yaml.CSafeLoader) if tree]
     return sorted(objects, key=lambda tree: (_ORDER.index(tree["kind"]), tree["metadata"]["name"]))

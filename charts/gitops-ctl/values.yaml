@@ -84,7 +84,7 @@ managedTopology:
   drainNamespaces: []
   # Replace a worker's ServiceAccount at once if it has a foreign binding, token or Pod. The manager may then read all
   # role bindings, and delete the RoleBindings and Pods of those accounts. `auto` turns it on unless the installed
-  # manager already runs device workers without it. `helm template` cannot see that manager, so set true or false there.
+  # manager already runs device workers without it. `helm template` cannot see that manager, and leaves it off.
   quarantine: auto
   # Names of the fleet policy ConfigMap, which comes from Git, and of its ledger. Both are in the manager's namespace.
   fleetPolicy: gitops-ctl-topology-policy

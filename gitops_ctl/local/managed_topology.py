@@ -21,7 +21,13 @@ PLACEHOLDER: Final = "namespace-placeholder"
 LOCAL_IMAGE_OPTION: Final = "--worker-image=gitops-ctl:local"
 """The image is never pulled: the Pods are simulated."""
 TOPOLOGY_VALUES: Final = {
-    "managedTopology": {"enabled": True, "namespaces": [PLACEHOLDER], "createFleetPolicy": True, "appHosting": True}
+    "managedTopology": {
+        "enabled": True,
+        "namespaces": [PLACEHOLDER],
+        "createFleetPolicy": True,
+        "appHosting": True,
+        "quarantine": True,
+    }
 }
 TOPOLOGY_FILE: Final = Path(__file__).with_name("managed-topology.yaml")
 DRAIN_VALUES: Final = {"managedTopology": {**TOPOLOGY_VALUES["managedTopology"], "drainNamespaces": [PLACEHOLDER]}}

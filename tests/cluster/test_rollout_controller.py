@@ -72,7 +72,6 @@ class Site:
             "namespaces": [self.namespace],
             "fleetPolicy": POLICY_NAME,
             "ledger": POLICY["ledgerName"],
-            "quarantine": False,
         }
         user = {"apiGroup": "rbac.authorization.k8s.io", "kind": "User", "name": self.name}
         always = of_the_manager(chart_objects())

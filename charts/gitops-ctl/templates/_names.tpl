@@ -45,7 +45,9 @@ gitops-ctl-manager
 {{- range dig "spec" "template" "spec" "containers" list $live }}
 {{- $args = concat $args (.args | default list) }}
 {{- end }}
-{{- $isNew := and (or $live .Release.IsInstall) (not (has "--managed-topology" $args)) }}
+{{- /* Without a cluster to ask, as in `helm template`, every upgrade looks like an installation. */}}
+{{- $isKnown := or $live (and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system")) }}
+{{- $isNew := and $isKnown (not (has "--managed-topology" $args)) }}
 {{- if or $isNew (has "--worker-quarantine" $args) }}on{{ end }}
 {{- end }}
 {{- end }}

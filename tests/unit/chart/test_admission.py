@@ -39,8 +39,7 @@ def test_every_policy_denies_and_has_the_list_as_parameter_where_it_asks_who_wri
     objects = chart_objects({"managedTopology": {"enabled": True, **namespaces}, "networkControllers": namespaces})
     objects = [obj for obj in objects if obj["metadata"]["name"] != "gitops-ctl-keep-parameters"]
     policies = {obj["metadata"]["name"]: obj["spec"] for obj in of_kind(objects, "ValidatingAdmissionPolicy")}
-    files = {f"gitops-ctl-{path.stem}" for path in (CHART / "policies").glob("*.yaml")}
-    assert set(policies) == {*files, "gitops-ctl-quarantine"}
+    assert set(policies) == {f"gitops-ctl-{path.stem}" for path in (CHART / "policies").glob("*.yaml")}
     for binding in of_kind(objects, "ValidatingAdmissionPolicyBinding"):
         spec = binding["spec"]
         policy = policies.pop(spec["policyName"])

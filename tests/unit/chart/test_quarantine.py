@@ -1,17 +1,13 @@
-"""The manager's permissions and flag for quarantine come together. tests/cluster/test_chart_helm.py has the upgrades."""
+"""The manager's permissions and flag for quarantine come together. tests/cluster/test_chart_helm.py has the default."""
 
 import pytest
 
 from tools.render_install import chart_objects
 
 
-@pytest.mark.parametrize(
-    ("given", "is_upgrade", "is_on"),
-    [({}, False, True), ({}, True, False), ({"quarantine": False}, False, False), ({"quarantine": True}, True, True)],
-)
-def test_quarantine_is_on_by_default_only_for_a_new_installation(given, is_upgrade: bool, is_on: bool) -> None:
-    values = {"enabled": True, "namespaces": ["campus"], **given}
-    objects = chart_objects({"managedTopology": values}, is_upgrade=is_upgrade)
+@pytest.mark.parametrize(("value", "is_on"), [("auto", False), (False, False), (True, True)])
+def test_without_a_cluster_to_ask_quarantine_is_opt_in(value: bool | str, is_on: bool) -> None:
+    objects = chart_objects({"managedTopology": {"enabled": True, "namespaces": ["campus"], "quarantine": value}})
     (deployment,) = (obj for obj in objects if obj["kind"] == "Deployment")
     granted = {
         (obj["metadata"].get("namespace", ""), resource, verb)
