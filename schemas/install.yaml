@@ -2017,10 +2017,10 @@ spec:
                     - Upgrade
                     type: string
                   phase:
-                    description: Whether the run is before (`Pre`), among (`Sync`) or after (`Post`) the applies, or `Done`.
+                    description: Whether the run is before (`Pre`), among (`During`) or after (`Post`) the applies, or `Done`.
                     enum:
                     - Pre
-                    - Sync
+                    - During
                     - Post
                     - Done
                     type: string
@@ -2348,10 +2348,10 @@ spec:
                     - Upgrade
                     type: string
                   phase:
-                    description: Whether the run is before (`Pre`), among (`Sync`) or after (`Post`) the applies, or `Done`.
+                    description: Whether the run is before (`Pre`), among (`During`) or after (`Post`) the applies, or `Done`.
                     enum:
                     - Pre
-                    - Sync
+                    - During
                     - Post
                     - Done
                     type: string

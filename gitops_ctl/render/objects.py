@@ -12,7 +12,13 @@ from gitops_ctl.core.json_value import get_object, get_str
 from gitops_ctl.documents.diagnostic import Diagnostic, sort_diagnostics
 from gitops_ctl.documents.document_set import DocumentSet
 from gitops_ctl.documents.loader import Document, Loaded
-from gitops_ctl.documents.rules.hooks import IDLE_EVENTS, RUN_EVENTS, UNSUPPORTED_EVENTS, list_hook_events
+from gitops_ctl.documents.rules.hooks import (
+    IDLE_EVENTS,
+    RUN_EVENTS,
+    UNSUPPORTED_EVENTS,
+    list_hook_events,
+    list_unknown_values,
+)
 from gitops_ctl.render.hooks import build_hook_annotations, find_copies
 from gitops_ctl.trust.changes.kind_verbs import CLUSTER_QUEUE, CONFIG_MAP
 from gitops_ctl.trust.changes.verbs import find_verbs, list_registered_kinds
@@ -20,7 +26,7 @@ from gitops_ctl.trust.changes.verbs import find_verbs, list_registered_kinds
 _ORDINARY_KINDS: Final = frozenset({CONFIG_MAP, CLUSTER_QUEUE})
 """Kinds that have special verbs only if an object carries a marker."""
 _HOOK_HINT: Final = "set spec.render.hooks: Run to run hooks, or Skip to leave them out"
-_EVENT_HINT: Final = f"correct the annotation, or patch {ANNOTATION_APPLY}: Override onto it to apply it"
+_EVENT_HINT: Final = f"the event is unknown: write it like pre-upgrade or PreSync, or patch {ANNOTATION_APPLY}: Override onto it to apply it"
 _RANDOM_HINT: Final = "give the chart a fixed value or an existing Secret, or set spec.render.randomValues: CreateOnce"
 
 
@@ -64,7 +70,7 @@ def build_document_set(
         path=path,
         documents=tuple(documents.values()),
         problems=sort_diagnostics(problems),
-        warnings=sort_diagnostics(_warn_of_unsupported_hooks(output.documents, settings)),
+        warnings=sort_diagnostics(_warn_of_hooks(output.documents, settings)),
         hidden_ids=frozenset(hidden.union(item.id for item in output.documents) - documents.keys()),
     )
 
@@ -94,8 +100,19 @@ def _is_left_out(document: Document, settings: Render) -> bool:
     return bool(events) and (settings.hooks == "Skip" or events <= IDLE_EVENTS | UNSUPPORTED_EVENTS)
 
 
-def _warn_of_unsupported_hooks(documents: Sequence[Document], settings: Render) -> Iterator[Diagnostic]:
+def _warn_of_hooks(documents: Sequence[Document], settings: Render) -> Iterator[Diagnostic]:
     for item in documents if settings.hooks == "Run" else ():
+        if list_hook_events(item.tree) & RUN_EVENTS and (unknown := list_unknown_values(item.tree)):
+            message = f"the hook has an unknown event, weight or delete policy, which is ignored: {', '.join(unknown)}"
+            yield Diagnostic(
+                ErrorCode.ANNOTATION_INVALID,
+                message,
+                item.file,
+                item.line,
+                hint="correct the annotation",
+                severity="warning",
+                object=item.id,
+            )
         if (events := list_hook_events(item.tree) & UNSUPPORTED_EVENTS) and not _is_excluded(item.id, settings):
             message = f"the hook is not run at {', '.join(sorted(events))}, which a Sync does not support"
             hint = "do its work by hand when it is needed; spec.render.exclude leaves the hook out altogether"

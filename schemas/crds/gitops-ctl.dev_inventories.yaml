@@ -195,10 +195,10 @@ spec:
                     - Upgrade
                     type: string
                   phase:
-                    description: Whether the run is before (`Pre`), among (`Sync`) or after (`Post`) the applies, or `Done`.
+                    description: Whether the run is before (`Pre`), among (`During`) or after (`Post`) the applies, or `Done`.
                     enum:
                     - Pre
-                    - Sync
+                    - During
                     - Post
                     - Done
                     type: string

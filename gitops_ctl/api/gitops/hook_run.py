@@ -6,7 +6,7 @@ from gitops_ctl.api.base import Model
 from gitops_ctl.api.fields import CommitId, Count, Digest, LongText, ShortText, Timestamp
 
 HookOperation = Literal["Install", "FinishInstall", "Upgrade"]
-HookPhase = Literal["Pre", "Sync", "Post", "Done"]
+HookPhase = Literal["Pre", "During", "Post", "Done"]
 
 
 class HookRun(Model):
@@ -23,7 +23,7 @@ class HookRun(Model):
     operation: HookOperation
     """Which Helm hooks run. `FinishInstall` runs `pre-upgrade` and `post-install`, after an unfinished install."""
     phase: HookPhase
-    """Whether the run is before (`Pre`), among (`Sync`) or after (`Post`) the applies, or `Done`."""
+    """Whether the run is before (`Pre`), among (`During`) or after (`Post`) the applies, or `Done`."""
     step: Count
     """Number of finished steps in this phase."""
     steps: Count

@@ -23,6 +23,8 @@ IDLE_EVENTS: Final = frozenset({"test", "test-success", "test-failure", "pre-rol
 """Events that never happen to a Sync."""
 
 _WEIGHTS: Final = ("argocd.argoproj.io/sync-wave", "helm.sh/hook-weight")
+_NUMBER: Final = re.compile(r"[-+]?[0-9]{1,18}")
+_KNOWN_POLICIES: Final = ("hooksucceeded", "hookfailed", "beforehookcreation")
 _POLICIES: Final = ("argocd.argoproj.io/hook-delete-policy", "helm.sh/hook-delete-policy")
 
 
@@ -72,11 +74,25 @@ def parse_hook(obj: JsonObject) -> HookSettings | None:
     weights = (get_str(annotations, name).strip() for name in _WEIGHTS)
     return HookSettings(
         events,
-        weight=next((int(text) for text in weights if re.fullmatch(r"[-+]?[0-9]{1,18}", text)), 0),
+        weight=next((int(text) for text in weights if _NUMBER.fullmatch(text)), 0),
         deletes_on_success="hooksucceeded" in policies,
         deletes_on_failure="hookfailed" in policies,
         is_replaceable=not policies or "beforehookcreation" in policies,
         is_random=annotations[ANNOTATION_HOOK] == "Random",
+    )
+
+
+def list_unknown_values(obj: JsonObject) -> list[str]:
+    """Return the events, weights and delete policies of a hook that mean nothing, and so are ignored."""
+    annotations = get_object(obj, "metadata", "annotations")
+    policies = (word for name in _POLICIES for word in _split(annotations, name))
+    weights = (get_str(annotations, name).strip() for name in _WEIGHTS)
+    return sorted(
+        {
+            *(list_hook_events(obj) - RUN_EVENTS - UNSUPPORTED_EVENTS - IDLE_EVENTS),
+            *(word for word in policies if word.replace("-", "").lower() not in _KNOWN_POLICIES),
+            *(text for text in weights if text and not _NUMBER.fullmatch(text)),
+        }
     )
 
 

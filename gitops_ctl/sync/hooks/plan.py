@@ -1,6 +1,6 @@
 """Decide which hooks run, in which order, and which applies wait for them. No I/O.
 
-A run has the phases Pre, Sync and Post. A phase is a list of steps, and the hooks of a step start together. Each step
+A run has the phases Pre, During and Post. A phase is a list of steps, and the hooks of a step start together. Each step
 has a token, which its objects carry, so that a new process can tell them from those of an earlier run.
 """
 
@@ -44,7 +44,7 @@ INCOMPLETE: Final = "no hook runs and nothing changes while a document of the Sy
 
 _NEVER_DELETED: Final = CONTAINER_KINDS | {CLAIM, VOLUME}
 _FOLLOWS_GIT: Final = (ApplyMode.SHARED, ApplyMode.OVERRIDE)
-_NEXT_PHASE: Final[Mapping[HookPhase, HookPhase]] = {"Pre": "Sync", "Sync": "Post", "Post": "Done"}
+_NEXT_PHASE: Final[Mapping[HookPhase, HookPhase]] = {"Pre": "During", "During": "Post", "Post": "Done"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +166,7 @@ def compute_token(run: HookRun, step: int) -> str:
 def _list_events(run: HookRun) -> tuple[str, ...]:
     return {
         "Pre": ("PreSync", "pre-install" if run.operation == "Install" else "pre-upgrade"),
-        "Sync": ("Sync",),
+        "During": ("Sync",),
         "Post": ("PostSync", "post-upgrade" if run.operation == "Upgrade" else "post-install"),
     }.get(run.phase, ())
 
@@ -248,6 +248,6 @@ def collect_prerequisites(
 
 def is_before(item: ObjectId, step: HookStep | None, *, run: HookRun, state: DesiredState) -> bool:
     """Return True if an ordinary object is applied before a step, or before the end of the phase if there is none."""
-    if run.phase == "Sync" and step is not None:
+    if run.phase == "During" and step is not None:
         return state.waves.get(item, 0) <= step.weight
     return run.phase != "Pre"

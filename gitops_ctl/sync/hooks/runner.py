@@ -204,7 +204,7 @@ class HookRunner:
             # The hooks must not work on an application that belongs to another Sync.
             if is_earlier or held.code is ErrorCode.OWNED_ELSEWHERE:
                 return f"waiting for {item}, which is held ({held.effective_reason})"
-        if run.phase == "Sync":
+        if run.phase == "During":
             return await find_unfinished_wave(self._context, before=step.weight)
         if run.phase == "Post":
             sync = self._inputs.sync

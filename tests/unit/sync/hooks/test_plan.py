@@ -47,6 +47,19 @@ def test_annotations_have_the_meaning_that_their_tool_gives_them(annotations: An
     assert found == expected
 
 
+def test_a_misspelled_value_gets_a_warning() -> None:
+    typos = (
+        helm("pre-install,pre-upgarde"),
+        argo("Sync", policy="HookSucceded"),
+        {**helm("pre-install"), "helm.sh/hook-weight": "1.5"},
+    )
+    text = "".join(
+        job(name, marks) for name, marks in zip("abcd", (*typos, argo("Sync", policy="HookFailed")), strict=True)
+    )
+    warnings = build_output(text, make_sync(RUN)).warnings
+    assert [item.object.name for item in warnings if item.object] == ["a", "b", "c"]
+
+
 def test_a_plain_document_cannot_mark_itself_as_a_hook_to_run() -> None:
     checked = DocumentValidator().validate(documents(job("migrate", {**helm("pre-install"), **MARK})))
     assert [problem.code for problem in checked.problems] == [ErrorCode.NOT_RESOLVED]
