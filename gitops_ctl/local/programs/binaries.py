@@ -42,7 +42,7 @@ class Binaries:
     kube_scheduler: Path
     kubectl: Path
     has_old_etcd: bool = False
-    scans_caches: bool = True
+    scans_caches: bool = False
 
 
 def find_asset_binaries(environment: Mapping[str, str] = os.environ) -> Binaries | None:
@@ -133,4 +133,5 @@ def _list_missing(directory: str) -> list[str]:
 
 
 def _to_binaries(paths: Mapping[str, Path], *, has_old_etcd: bool = False) -> Binaries:
-    return Binaries(**{name.replace("-", "_"): paths[name] for name in PROGRAMS}, has_old_etcd=has_old_etcd)
+    programs = {name.replace("-", "_"): paths[name] for name in PROGRAMS}
+    return Binaries(**programs, has_old_etcd=has_old_etcd, scans_caches=True)
