@@ -107,7 +107,9 @@ class AccountRotator:
             if state is not AccountState.WITHHELD and _get_annotation(account, GRANTS) != audit.grants:
                 await self._annotate(account, GRANTS, audit.grants)  # before any of them is applied
             return AccountVerdict(state)
-        left = await self._stop_workloads(tenant, plane) or (account and format_object("ServiceAccount", account))
+        left = await self._stop_workloads(tenant, plane) or (
+            account and format_object(SERVICE_ACCOUNT.gvk.kind, account)
+        )
         if left:
             note = f"the new account is created once {left} is gone"
             self._emit(_build_ref(tenant, plane), "Normal", "WorkerStopping", note)
