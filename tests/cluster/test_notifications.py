@@ -60,7 +60,7 @@ async def test_a_dead_and_a_slow_endpoint_lose_no_reconcile_and_are_reported(man
         write_settings(path, {**endpoints[0], "webhook": receiver.webhook("back")["webhook"]}, endpoints[2])
         await managed.start("second", options=[f"--notifications-file={path}"])
         await until(lambda: receiver.count("back"), what="the endpoint that was dead gets its notifications")
-        assert receiver.list_verified("back") == receiver.list_verified("good")
+        assert receiver.list_verified("back") == receiver.list_verified("good")[::-1]  # failures come first
 
     drift, refusal = receiver.list_verified("good")
     assert (drift["topic"], drift["reason"], drift["object"]["name"]) == ("Drift", "DriftRepaired", "site")
