@@ -29,6 +29,7 @@ from gitops_ctl.core.codes import ErrorCode
 from gitops_ctl.core.errors import Forbidden, Refused
 from gitops_ctl.core.json_value import EMPTY, JsonObject, get_bool, get_int, get_list, get_object, get_objects, get_str
 from gitops_ctl.kube.client import KubeClient
+from gitops_ctl.kube.errors import ServerRefused
 from gitops_ctl.kube.first_uid import CLUSTER_ID_PATH
 from gitops_ctl.kube.resources import CONFIG_MAP, ROLE
 from gitops_ctl.kube.reviews import fetch_user_info
@@ -177,7 +178,7 @@ async def _retry_denied(client: KubeClient, write: Callable[[], Awaitable[JsonOb
     while True:
         try:
             return await write()
-        except Forbidden:
+        except (Forbidden, ServerRefused):  # an admission policy gives the second
             if client.clock.boot_s() > deadline_s:
                 raise
             await client.clock.sleep(_POLL_S)
