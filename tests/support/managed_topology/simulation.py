@@ -21,6 +21,7 @@ from gitops_ctl.managed_topology.devices.plan.node import is_guarded
 from gitops_ctl.managed_topology.devices.plan.taints import GUARD
 from gitops_ctl.managed_topology.options import ManagedTopologyOptions
 from gitops_ctl.managed_topology.settlement import HOLDER_ROTATION, awaits_outcome
+from gitops_ctl.managed_topology.workers.audit import GRANTS
 from gitops_ctl.managed_topology.workers.plan import ACCOUNT_EPOCH
 from gitops_ctl.managed_topology.workers.reconciler import WorkersReconciler
 from tests.doubles.apiserver.request import Request, target_of
@@ -303,7 +304,8 @@ class IdentityInvariants(RolloutInvariants):
             self.require(get_holder(harness.lease(DEVICE)) != HOLDER_ROTATION, "the Lease is left fenced")
             for account in (NETWORK, APP):
                 marks = harness.stored(ACCOUNTS, account)["metadata"]["annotations"]
-                self.require(marks == {ACCOUNT_EPOCH: EPOCH}, f"{account} ends with {marks}")
+                record = {GRANTS: marks.get(GRANTS)} if self.action == EXPOSE else {}  # only there is quarantine on
+                self.require(marks == {ACCOUNT_EPOCH: EPOCH, **record}, f"{account} ends with {marks}")
 
 
 class IdentitySearch(Search):
