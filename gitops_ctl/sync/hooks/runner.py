@@ -229,7 +229,7 @@ class HookRunner:
             await self._objects.start(absent)
             if self._context.interrupted:
                 return self._wait("the hooks were interrupted")
-            self._emit("HookStarted", "started", step)
+            self._announce_step("HookStarted", "started", step)
             observed = await self._objects.observe(step)
         return await self._record_results(run, step, observed)
 
@@ -237,7 +237,7 @@ class HookRunner:
         unfinished = [item for item in observed if item.status is not HealthStatus.CURRENT]
         if not unfinished:
             await self._save(plan.finish_step(run))
-            self._emit("HookSucceeded", "finished", step)
+            self._announce_step("HookSucceeded", "finished", step)
             return True
         # The hooks that started together with a failed one are not cut off.
         running = [str(item.hook.id) for item in unfinished if item.status is HealthStatus.IN_PROGRESS]
@@ -269,7 +269,7 @@ class HookRunner:
         await self._context.save_inventory()
         await self._save(run, failure=None, request=None, started_at=None)
 
-    def _emit(self, reason: str, verb: str, step: plan.HookStep) -> None:
+    def _announce_step(self, reason: str, verb: str, step: plan.HookStep) -> None:
         if any(plan.is_task(hook.id) for hook in step.hooks):
             self._inputs.emit(reason, f"{verb} the {_describe(step)}, as declared at {self._inputs.commit}")
 
